@@ -1,5 +1,3 @@
-import { setTimeout as delay } from "node:timers/promises";
-
 /** The source of time for everything that waits. Nothing else may set a timer, so that tests can control time. */
 export interface Clock {
   /** Wall clock, in milliseconds since 1970. It may jump: use it only for display. */
@@ -14,15 +12,21 @@ export interface Clock {
 export const systemClock: Clock = {
   now: () => Date.now(),
   monotonic: () => performance.now(),
-  async sleep(milliseconds, signal) {
-    signal.throwIfAborted();
-    try {
-      await delay(Math.max(0, milliseconds), undefined, { signal });
-    } catch (error) {
+  // Most sleeps are deadlines that get aborted. For each, node:timers/promises would create an error with a stack trace.
+  sleep: (milliseconds, signal) =>
+    new Promise((resolve, reject) => {
       signal.throwIfAborted();
-      throw error;
-    }
-  },
+      const abort = (): void => {
+        clearTimeout(timer);
+        reject(signal.reason as Error);
+      };
+      const wake = (): void => {
+        signal.removeEventListener("abort", abort);
+        resolve();
+      };
+      const timer = setTimeout(wake, Math.max(0, milliseconds));
+      signal.addEventListener("abort", abort, { once: true });
+    }),
 };
 
 /** Calls `act` after everything that is ready in this turn of the event loop, including promise continuations. */
