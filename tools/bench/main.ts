@@ -47,7 +47,7 @@ All parts take about 35 minutes on two cores. Each is saved when it ends: to res
   --validators N  (100)
   --count SECONDS over which requests at the API server are counted (10)
   --tries N       ends of a leader, in eights (8)
-  --fleets N,N    whole fleets of these sizes, before the parts of a fleet of 1,000 (none)
+  --fleets N,N    agents in each fleet (1000)
   --changes N     of an address, in each fleet (3)
   --before COMMIT whose agent is measured beside today's in connect
   --load SECONDS  of calls to a webhook, for each number of connections and each size (1)
@@ -64,7 +64,7 @@ const { values, positionals } = parseArgs({
     validators: { type: "string", default: "100" },
     count: { type: "string", default: "10" },
     tries: { type: "string", default: "8" },
-    fleets: { type: "string" },
+    fleets: { type: "string", default: "1000" },
     changes: { type: "string", default: "3" },
     load: { type: "string", default: "1" },
     before: { type: "string" },
@@ -80,7 +80,7 @@ const settings = {
   validators: Number(values.validators),
   countSeconds: Number(values.count),
   tries: Number(values.tries),
-  fleets: values.fleets?.split(",").map(Number) ?? [],
+  fleets: values.fleets.split(",").map(Number),
   changes: Number(values.changes),
   loadSeconds: Number(values.load),
 };

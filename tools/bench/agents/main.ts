@@ -1,34 +1,36 @@
 /**
- * Whole agents, several in this process, each with a connection of its own and a Core that does not answer. Says in
- * lines of JSON when one has its first picture and when it sees another one.
+ * Runs several agents in one process, each with its own connection and a Core that does not answer. Prints a line of
+ * JSON when an agent gets its first picture, sees a change or becomes leader.
  *
- *   node tools/bench/agents/main.ts --kubeconfig FILE --pods NAME,NAME --pause MILLISECONDS
+ *   node tools/bench/agents/main.ts --kubeconfig FILE --pods NAME,NAME
  */
-import { setTimeout as pass } from "node:timers/promises";
 import { parseArgs } from "node:util";
+import { keptFields } from "../../../agent/keptFields.ts";
 import { HttpKubeApi } from "../../../lib/kube/http/HttpKubeApi.ts";
 import { loadKubeConnection } from "../../../lib/kube/loadKubeConnection.ts";
 import { systemClock as clock } from "../../../lib/runtime/Clock.ts";
 import { RunningAgent } from "../../../test/agent/server/RunningAgent.ts";
+import { eventually } from "../../../test/lib/runtime/eventually.ts";
 import { ToldLog } from "./ToldLog.ts";
 
 const { values } = parseArgs({
   options: {
     kubeconfig: { type: "string" },
     pods: { type: "string", default: "" },
-    pause: { type: "string", default: "0" },
   },
 });
 
 for (const pod of values.pods.split(",")) {
-  void new RunningAgent({
+  const agent = new RunningAgent({
     api: new HttpKubeApi({
       clock,
+      keep: keptFields,
       connection: loadKubeConnection({ clock, kubeconfig: values.kubeconfig }),
     }),
     identity: `validators/${pod}/uid-of-${pod}`,
     peers: "stellar-system",
     log: new ToldLog(pod, (word) => console.log(JSON.stringify(word))),
   });
-  await pass(Number(values.pause));
+  // Each start lists all validators: too many at once would miss their deadlines.
+  await eventually(`${pod} has its picture`, 120_000, () => agent.synced());
 }

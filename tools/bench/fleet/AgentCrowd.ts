@@ -7,13 +7,7 @@ const inProcess = 100;
 /** Agents that stand for election in a large fleet: each has a process that can be killed. */
 const standing = 7;
 
-/**
- * Milliseconds between two starts in a process: each start is a list of everything, of which the machine can do so
- * many.
- */
-const pause = 1_000;
-
-/** Many agents in few processes, and what is known of them. */
+/** Runs many agents in a few processes and tracks their progress. */
 export class AgentCrowd {
   readonly #programs = new Set<Program>();
   #leader: Program | undefined;
@@ -21,7 +15,7 @@ export class AgentCrowd {
   readonly #changed = new Set<string>();
   readonly #size: number;
 
-  /** An agent for each of these pods, those that stand for election first. */
+  /** Starts an agent for each pod. The candidates for leader must come first. */
   constructor(kubeconfig: string, pods: readonly string[]) {
     this.#size = pods.length;
     for (const pod of pods.slice(0, standing)) this.#start(kubeconfig, [pod]);
@@ -30,29 +24,28 @@ export class AgentCrowd {
   }
 
   #start(kubeconfig: string, pods: readonly string[]): void {
-    const flags = { kubeconfig, pods: pods.join(","), pause: this.#size > inProcess ? pause : 20 };
-    const args = Object.entries(flags).map(([flag, value]) => `--${flag}=${value}`);
+    const args = [`--kubeconfig=${kubeconfig}`, `--pods=${pods.join(",")}`];
     const program = new Program(process.execPath, ["tools/bench/agents/main.ts", ...args], {});
     program.onLine((line) => this.#hear(program, JSON.parse(line) as AgentWord));
     this.#programs.add(program);
   }
 
-  /** Resolves once each has its picture. */
+  /** Resolves once each agent has its picture. */
   async started(): Promise<void> {
     await eventually("all agents have their picture", 600_000, () => this.#synced.size === this.#size);
   }
 
-  /** Counts from the beginning who sees another picture than now. */
+  /** Resets the count of agents that saw a change. */
   expectChange(): void {
     this.#changed.clear();
   }
 
-  /** True once all of them have seen another picture since. */
+  /** True once all agents have seen a change since `expectChange`. */
   allChanged(): boolean {
     return this.#changed.size === this.#size;
   }
 
-  /** Milliseconds that all agents have had of a processor. */
+  /** CPU time of all agents, in milliseconds. */
   async processorTime(): Promise<number> {
     const times = await Promise.all(Array.from(this.#programs, (program) => program.processorTime()));
     return times.reduce((sum, time) => sum + time, 0);

@@ -7,9 +7,9 @@ import type { BenchServer } from "../server/openServer.ts";
 interface Reading {
   /** `performance.now()`. */
   readonly at: number;
-  /** That have arrived from clients. */
+  /** Requests from agents. */
   readonly requests: number;
-  /** Those of them about the list, of which there are next to none at rest. */
+  /** Requests for ConfigMaps; almost none at rest. */
   readonly listRequests: number;
   /** Sent for Leases, the server's own included. */
   readonly leaseBytes: number;
@@ -23,7 +23,7 @@ interface Reading {
 
 const others = ["stellarnodes", "endpointslices", "namespaces", "configmaps", "events"];
 
-/** The account of an API server: requests by its audit log, bytes, time and memory by its metrics. */
+/** Reads requests from an API server's audit log, and bytes, CPU time and memory from its metrics. */
 export class ServerMeter {
   readonly #server: BenchServer;
   readonly #audit: AuditLog;
@@ -38,7 +38,7 @@ export class ServerMeter {
   async read(): Promise<Reading> {
     const asked = (await this.#audit.read()).filter(({ user, verb, resource }) => {
       const ofAgents = resource === "leases" || others.includes(resource);
-      // The bench's own are creations of validators, and the change.
+      // The bench itself creates validators and changes slices.
       return user === "admin" && ofAgents && verb !== "create" && !isChange(verb, resource);
     });
     this.#requests += asked.length;
@@ -70,11 +70,11 @@ function isChange(verb: string, resource: string): boolean {
 }
 
 export interface Rates {
-  /** A second. */
+  /** Per second. */
   readonly requests: number;
-  /** A second, without the server's own Lease. */
+  /** Per second, without the server's own Lease. */
   readonly bytes: number;
-  /** A second, of what is no Lease. */
+  /** Per second, without any Lease. */
   readonly otherBytes: number;
   /** Thousandths of a processor. */
   readonly millicores: number;

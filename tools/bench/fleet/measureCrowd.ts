@@ -6,13 +6,13 @@ import { AgentCrowd } from "./AgentCrowd.ts";
 import { rates, type Rates, type ServerMeter } from "./ServerMeter.ts";
 
 export interface Change {
-  /** Of all agents, about the list: the write of it. */
+  /** ConfigMap requests of all agents. */
   readonly requests: number;
-  /** To each agent, beyond what rest costs. */
+  /** Per agent, in addition to the bytes at rest. */
   readonly bytes: number;
-  /** Until all of them saw it. */
+  /** Until all agents saw the change. */
   readonly seconds: number;
-  /** Milliseconds of a processor until then, of each agent and of the API server. */
+  /** CPU milliseconds until then, per agent and for the API server. */
   readonly agentTime: number;
   readonly serverTime: number;
 }
@@ -20,13 +20,13 @@ export interface Change {
 interface TakeOver {
   /** From the end of the leader to the next one. */
   readonly seconds: number;
-  /** A second, of all agents. */
+  /** Per second, from all agents. */
   readonly requests: number;
 }
 
 export interface Crowd {
   readonly rest: readonly Rates[];
-  /** Thousandths of a processor that an agent takes at rest, in each period. */
+  /** Millicores per agent at rest, in each period. */
   readonly agentRest: readonly number[];
   readonly changes: readonly Change[];
   readonly takeOvers: readonly TakeOver[];
@@ -36,33 +36,32 @@ export interface CrowdScene {
   readonly server: BenchServer;
   readonly fleet: ValidatorFleet;
   readonly meter: ServerMeter;
-  /** A second, of the server's own Lease. */
+  /** Bytes per second for the server's own Lease. */
   readonly ownBytes: number;
   readonly agents: number;
-  readonly validators: number;
 }
 
 /** Until each first watch has ended, and each agent that does not stand reads the Lease only once a minute. */
 const settling = 75_000;
 
-/** Of the watches that show that nothing changed. */
-const period = 30_000;
+/** Milliseconds. An agent that is no candidate reads the Lease once in this time. */
+const period = 60_000;
 
-/** After a change, for what follows from it. */
+/** Milliseconds to keep counting after all agents saw a change. */
 const aftermath = 3_000;
 
-/**
- * So many agents, those that stand for election first: `rounds` periods at rest, then as many changes of one address,
- * one by one. With changes, the leader is killed at the end.
- */
+/** Measures a fleet at rest for `rounds` periods, then during single address changes, then kills two leaders in turn. */
 export async function measureCrowd(
   scene: CrowdScene,
   { rounds, changes }: { readonly rounds: number; readonly changes: number },
+  say: (line: string) => void,
 ): Promise<Crowd> {
-  const { agents, fleet, server, validators } = scene;
-  const crowd = new AgentCrowd(server.kubeconfig, fleet.pods(validators).slice(0, agents));
+  const { agents, fleet, server } = scene;
+  say(`starting ${agents} agents`);
+  const crowd = new AgentCrowd(server.kubeconfig, fleet.pods(agents));
   try {
     await crowd.started();
+    say(`at rest for ${(settling + rounds * period) / 1000} s`);
     await pass(settling);
     const rest: Rates[] = [];
     const agentRest: number[] = [];
@@ -72,9 +71,10 @@ export async function measureCrowd(
       agentRest.push(((await crowd.processorTime()) - before) / agents / (period / 1000));
       rest.push(rates(from, await scene.meter.read(), scene.ownBytes));
     }
+    say(`${changes} changes, then two failovers`);
     const changed: Change[] = [];
     for (let round = 1; round <= changes; round += 1) changed.push(await change(scene, crowd, rest, round));
-    const takeOvers = changes > 0 ? [await takeOver(scene, crowd)] : [];
+    const takeOvers = [await takeOver(scene, crowd), await takeOver(scene, crowd)];
     return { rest, agentRest, changes: changed, takeOvers };
   } finally {
     await crowd.stop();

@@ -6,53 +6,41 @@ import { AuditLog } from "../../../test/agent/server/AuditLog.ts";
 import { ValidatorFleet } from "../../../test/agent/server/ValidatorFleet.ts";
 import type { Figure } from "../Figure.ts";
 import { openServer } from "../server/openServer.ts";
-import { changeFigures, type FleetSize, restFigures, wholeFigure } from "./fleetFigures.ts";
-import { type Crowd, type CrowdScene, measureCrowd } from "./measureCrowd.ts";
-import { measurePlain, type Plain } from "./measurePlain.ts";
+import { changeFigures, restFigures } from "./fleetFigures.ts";
+import { type CrowdScene, measureCrowd } from "./measureCrowd.ts";
+import { measurePlain } from "./measurePlain.ts";
 import { ServerMeter } from "./ServerMeter.ts";
 import { simulateFleet } from "./simulateFleet.ts";
 import { mostValidators, weighDocument } from "./weighDocument.ts";
 
 interface FleetSettings {
-  /** Of agents, each with as many validators. */
+  /** Fleet sizes. Each validator has an agent. */
   readonly fleets: readonly number[];
-  /** Periods of 30 s over which rest is counted. */
+  /** Number of periods measured at rest. */
   readonly rounds: number;
-  /** Of one validator's address, for each fleet. */
+  /** Address changes in each fleet. */
   readonly changes: number;
 }
 
-/** Parts of a fleet of a thousand, of which two processors can't run all agents. */
-const few = { agents: 10, validators: 1_000 };
-const many = { agents: 100, validators: 1_000 };
-
 const simulated = [1_000, 10_000];
 
-/** Of a ConfigMap's values (Kubernetes 1.37, ValidateConfigMap). */
+/** Maximum bytes of a ConfigMap's values (Kubernetes 1.37, ValidateConfigMap). */
 const configMapLimit = 1024 * 1024;
 
-/** What fleets of agents, and of the plain pattern, cost the API server, and how soon a change has arrived. */
+/** Measures the load of agents and of polling pods on the API server, and how fast a change reaches the agents. */
 export async function measureFleet(
   settings: FleetSettings,
   controlPlane: string,
   say: (line: string) => void,
 ): Promise<readonly Figure[]> {
   const figures: Figure[] = [];
-  const compare = async (scene: CrowdScene): Promise<{ readonly crowd: Crowd; readonly plain: Plain }> => {
-    say(`${scene.agents} agents, ${scene.validators} validators`);
-    const crowd = await measureCrowd(scene, settings);
-    say("as many pods of the plain pattern");
-    const plain = await measurePlain(scene, settings.rounds);
-    figures.push(...restFigures(scene, crowd, plain), ...changeFigures(scene, crowd));
-    return { crowd, plain };
-  };
-  for (const agents of settings.fleets) await onServer(controlPlane, { agents, validators: agents }, compare);
-  await onServer(controlPlane, many, async (scene) => {
-    say(`${few.agents} agents, ${few.validators} validators`);
-    const { rest } = await measureCrowd({ ...scene, ...few }, { ...settings, changes: 0 });
-    const { crowd, plain } = await compare(scene);
-    figures.push(wholeFigure({ ...few, rest }, { ...many, rest: crowd.rest, plain }));
-  });
+  for (const agents of settings.fleets)
+    await onServer(controlPlane, agents, async (scene) => {
+      const crowd = await measureCrowd(scene, settings, say);
+      say("pods that poll");
+      const plain = await measurePlain(scene, settings.rounds);
+      figures.push(...restFigures(agents, crowd, plain), ...changeFigures(agents, crowd));
+    });
   for (const count of simulated) {
     say(`${count} validators in simulation`);
     figures.push(...(await simulation(count)));
@@ -66,16 +54,16 @@ export async function measureFleet(
 
 async function onServer(
   controlPlane: string,
-  { agents, validators }: FleetSize,
+  agents: number,
   work: (scene: CrowdScene) => Promise<unknown>,
 ): Promise<void> {
-  const server = await openServer(controlPlane, validators, { auditPolicy: AuditLog.policy });
+  const server = await openServer(controlPlane, agents, { auditPolicy: AuditLog.policy });
   const connection = loadKubeConnection({ clock, kubeconfig: server.kubeconfig });
   const api = new HttpKubeApi({ clock, connection });
   try {
     const fleet = new ValidatorFleet(api, "validators");
     const meter = new ServerMeter(server);
-    await work({ server, fleet, meter, ownBytes: await ownBytes(meter), agents, validators });
+    await work({ server, fleet, meter, ownBytes: await ownBytes(meter), agents });
   } finally {
     api.close();
     await server.close();

@@ -4,21 +4,21 @@ import { Program } from "../measure/Program.ts";
 import { rates, type Rates } from "./ServerMeter.ts";
 import type { CrowdScene } from "./measureCrowd.ts";
 
-/** GETs in a period that the machine can be asked for. */
+/** The most GETs per period that two cores can serve. */
 const most = 10_000;
 const period = 30_000;
 
 export interface Plain {
   /** Pods that were run. */
   readonly pods: number;
-  /** For all pods: of those that were run, times what there are more. */
+  /** Scaled up from the pods that ran to the whole fleet. */
   readonly rest: readonly Rates[];
 }
 
-/** The plain pattern for as many pods as there are agents, or for as many of them as can be run. */
+/** Measures the plain pattern: each pod lists the validators and gets each one every 30 s. */
 export async function measurePlain(scene: CrowdScene, rounds: number): Promise<Plain> {
-  const { server, meter, ownBytes, agents, validators } = scene;
-  const pods = Math.min(agents, Math.floor(most / validators));
+  const { server, meter, ownBytes, agents } = scene;
+  const pods = Math.min(agents, Math.floor(most / agents));
   const flags = [`--kubeconfig=${server.kubeconfig}`, `--count=${pods}`];
   const program = new Program(process.execPath, ["tools/bench/pollers/main.ts", ...flags], {});
   const took: number[] = [];

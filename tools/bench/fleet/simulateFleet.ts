@@ -15,7 +15,7 @@ export interface Simulated {
   readonly outcome: "whole" | "cut";
 }
 
-/** Seconds that an agent takes for so many validators in an API server that is in memory, and costs next to nothing. */
+/** Times one agent, in seconds, against the in-memory API server, whose own cost is negligible. */
 export async function simulateFleet(validators: number): Promise<Simulated> {
   const api = new MemoryApi({ clock });
   const fleet = new ValidatorFleet(api, "validators");

@@ -1,13 +1,13 @@
 import { renderPeers } from "../../../lib/contract/renderPeers.ts";
 import { makeValidator } from "../../../test/agent/apply/makeValidator.ts";
 
-/** Bytes of the ConfigMap's values for so many validators, with names of five characters and pods. */
+/** Bytes of the ConfigMap's values for validators with pods and five-character names. */
 export function weighDocument(validators: number): number {
   const peers = Array.from({ length: validators }, (_, index) => makeValidator(index + 1));
   return Object.values(renderPeers(peers)).reduce((sum, value) => sum + Buffer.byteLength(value), 0);
 }
 
-/** The most validators whose list fits into so many bytes. */
+/** The most validators whose list fits into `bytes`. */
 export function mostValidators(bytes: number): number {
   let [fits, tooMany] = [0, 1];
   while (weighDocument(tooMany) <= bytes) [fits, tooMany] = [tooMany, tooMany * 2];
