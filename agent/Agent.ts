@@ -86,14 +86,7 @@ export class Agent {
       onChange: () => this.#onPicture(),
     });
     this.#discovery = picture;
-    this.#publisher = new Publisher({
-      ...options,
-      configMap: { namespace: settings.peersNamespace, name: settings.peersConfigMap },
-      holder: this.#identity(),
-      picture,
-      metrics: metrics.publish,
-      events,
-    });
+    this.#publisher = this.#createPublisher(events);
     this.#election = this.#heartbeat("election", electionPeriod);
     this.#elector = this.#createElector();
     const mounted = new MountedList({
@@ -165,6 +158,18 @@ export class Agent {
     const heartbeat = new Heartbeat(name, this.#options.clock, period);
     this.heartbeats.push(heartbeat);
     return heartbeat;
+  }
+
+  #createPublisher(events: PodEvents): Publisher {
+    const { metrics, settings } = this.#options;
+    return new Publisher({
+      ...this.#options,
+      configMap: { namespace: settings.peersNamespace, name: settings.peersConfigMap },
+      holder: this.#identity(),
+      picture: this.#discovery,
+      metrics: metrics.publish,
+      events,
+    });
   }
 
   #createElector(): LeaderElector {

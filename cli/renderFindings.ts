@@ -1,4 +1,4 @@
-import { version } from "../lib/runtime/version.ts";
+import { version } from "../lib/runtime/runProgram.ts";
 import { skipReasons } from "../webhook/inject/InjectionDecision.ts";
 import { type Finding, type FindingCode, findingCodes } from "./Finding.ts";
 import { visibleLine } from "./visibleText.ts";

@@ -1,6 +1,6 @@
 import { ApiError } from "../lib/kube/ApiError.ts";
 import { ConfigurationError, exitCodes } from "../lib/runtime/exitCodes.ts";
-import { version } from "../lib/runtime/version.ts";
+import { version } from "../lib/runtime/runProgram.ts";
 import { type Command, type Terminal, UsageError } from "./Command.ts";
 import { bugReportCommand } from "./bug-report/bugReportCommand.ts";
 import { checkCommand } from "./check/checkCommand.ts";

@@ -18,8 +18,9 @@ import { type Contact, PeerContacts } from "./contact/PeerContacts.ts";
 import { leaveRoom, needContacts } from "./contact/plannedContacts.ts";
 import { CoreActions } from "./CoreActions.ts";
 import { isSelfSufficient } from "./decideHealth.ts";
-import { decideStep, type DialTarget, planNextLook, type Step } from "./decideStep.ts";
+import { decideStep, planNextLook, type Step } from "./decideStep.ts";
 import type { PeerSelection } from "./PeerSelection.ts";
+import type { DialTarget } from "./TenantDials.ts";
 
 interface ApplierOptions {
   readonly core: CoreApi;

@@ -6,8 +6,8 @@ import type { CoreApi } from "../core/CoreApi.ts";
 import type { PodEvents } from "../PodEvents.ts";
 import type { ApplyMetrics } from "./ApplyReport.ts";
 import { CoreAttempts } from "./CoreAttempts.ts";
-import type { DialTarget, Step } from "./decideStep.ts";
-import { TenantDials } from "./TenantDials.ts";
+import type { Step } from "./decideStep.ts";
+import { type DialTarget, TenantDials } from "./TenantDials.ts";
 
 export interface CoreActionsOptions {
   readonly core: CoreApi;

@@ -1,6 +1,11 @@
+import type { Peer } from "../../lib/contract/Peer.ts";
 import type { CorePeer } from "../core/CoreApi.ts";
 import type { Contact } from "./contact/PeerContacts.ts";
-import type { DialTarget } from "./decideStep.ts";
+
+/** An address for Core to dial, and who lists it. */
+export interface DialTarget extends Pick<Peer, "ip" | "port" | "peerString"> {
+  readonly tenants: readonly string[];
+}
 
 interface TenantDial {
   /** Who listed the address then (tenantOf). */

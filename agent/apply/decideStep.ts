@@ -1,13 +1,7 @@
 import type { PeerStatus } from "../../lib/contract/AgentStatus.ts";
-import type { Peer } from "../../lib/contract/Peer.ts";
 import type { DialRecord, ReloadRecord } from "./CoreAttempts.ts";
 import type { Health } from "./decideHealth.ts";
-import type { FormerDial } from "./TenantDials.ts";
-
-/** An address for Core to dial, and who lists it. */
-export interface DialTarget extends Pick<Peer, "ip" | "port" | "peerString"> {
-  readonly tenants: readonly string[];
-}
+import type { DialTarget, FormerDial } from "./TenantDials.ts";
 
 export interface StepInput {
   readonly setting: "auto" | "http" | "connect" | "off";

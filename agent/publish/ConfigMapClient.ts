@@ -1,8 +1,9 @@
 import { annotations, configMapKeys, names } from "../../lib/contract/names.ts";
 import { formatRevision } from "../../lib/contract/revision.ts";
 import type { KubeApi, Patch } from "../../lib/kube/KubeApi.ts";
+import type { ConfigMap } from "../../lib/kube/KubeObject.ts";
 import type { PublicationPlan } from "./planPublication.ts";
-import { type ConfigMap, readStoredDocument, type StoredDocument } from "./readStoredDocument.ts";
+import { readStoredDocument, type StoredDocument } from "./readStoredDocument.ts";
 
 function removals(keys: readonly string[], kept: Readonly<Record<string, string>>): Record<string, null> {
   return Object.fromEntries(keys.filter((key) => !(key in kept)).map((key) => [key, null]));

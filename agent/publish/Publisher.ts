@@ -1,37 +1,10 @@
 import type { PublisherStatus } from "../../lib/contract/AgentStatus.ts";
 import type { ElectionTerm } from "../../lib/kube/election/LeaderElector.ts";
-import type { KubeApi } from "../../lib/kube/KubeApi.ts";
-import type { Clock } from "../../lib/runtime/Clock.ts";
-import type { Heartbeat } from "../../lib/runtime/Heartbeat.ts";
-import type { Log } from "../../lib/runtime/Log.ts";
 import { Notifier } from "../../lib/runtime/Notifier.ts";
-import type { Random } from "../../lib/runtime/Random.ts";
-import type { PictureView } from "../Picture.ts";
-import type { PodEvents } from "../PodEvents.ts";
 import { ConfigMapClient } from "./ConfigMapClient.ts";
-import { type PublishMetrics, PublisherLog, type PublisherStatusChange } from "./PublisherLog.ts";
+import { PublisherLog, type PublisherStatusChange } from "./PublisherLog.ts";
+import type { PublisherOptions, TermMemory } from "./PublisherOptions.ts";
 import { PublishingTerm } from "./PublishingTerm.ts";
-
-export interface PublisherOptions {
-  readonly api: KubeApi;
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly log: Log;
-  readonly configMap: { readonly namespace: string; readonly name: string };
-  /** This agent's holderIdentity, for the annotation. */
-  readonly holder: string;
-  readonly picture: Pick<PictureView, "current" | "age" | "unchangedFor">;
-  readonly metrics: PublishMetrics;
-  readonly events?: Pick<PodEvents, "record">;
-  /** Beats at least every 30 s during a term. Don't check it between terms. */
-  readonly heartbeat?: Heartbeat;
-}
-
-/** What this agent remembers from term to term. */
-export interface TermMemory {
-  /** Consecutive terms that ended because the server refused the list. */
-  refusedTerms: number;
-}
 
 /**
  * The leader's work: keeps the ConfigMap equal to this agent's own picture.

@@ -8,8 +8,8 @@ import { runTasks } from "../../lib/runtime/runTasks.ts";
 import { freshFor } from "../Picture.ts";
 import type { ConfigMapClient } from "./ConfigMapClient.ts";
 import { type PublicationPlan, type ShrinkLook, planPublication, spacingAfter } from "./planPublication.ts";
-import type { PublisherOptions, TermMemory } from "./Publisher.ts";
 import type { PublisherLog, PublisherStatusChange } from "./PublisherLog.ts";
+import type { PublisherOptions, TermMemory } from "./PublisherOptions.ts";
 import type { StoredDocument } from "./readStoredDocument.ts";
 import { StoredList } from "./StoredList.ts";
 

@@ -1,11 +1,11 @@
 import type { ApiError } from "../../lib/kube/ApiError.ts";
 import type { KubeApi } from "../../lib/kube/KubeApi.ts";
-import { compareResourceVersions } from "../../lib/kube/KubeObject.ts";
+import { compareResourceVersions, type ConfigMap } from "../../lib/kube/KubeObject.ts";
 import { Reflector } from "../../lib/kube/reflector/Reflector.ts";
 import type { Clock } from "../../lib/runtime/Clock.ts";
 import type { Random } from "../../lib/runtime/Random.ts";
 import { freshFor } from "../Picture.ts";
-import { type ConfigMap, readStoredDocument, type StoredDocument } from "./readStoredDocument.ts";
+import { readStoredDocument, type StoredDocument } from "./readStoredDocument.ts";
 
 export interface StoredListOptions {
   readonly api: KubeApi;

@@ -1,11 +1,8 @@
-import type { V1ConfigMap } from "@kubernetes/client-node";
 import { annotations, configMapKeys, names } from "../../lib/contract/names.ts";
 import { parsePeerDocument } from "../../lib/contract/parsePeerDocument.ts";
 import { hashPeers, renderPeers } from "../../lib/contract/renderPeers.ts";
 import { parseRevision, type Revision } from "../../lib/contract/revision.ts";
-import type { KubeObject, ManagedFields, Wire } from "../../lib/kube/KubeObject.ts";
-
-export type ConfigMap = KubeObject & Wire<V1ConfigMap>;
+import type { ConfigMap, ManagedFields } from "../../lib/kube/KubeObject.ts";
 
 /** The readable parts of the ConfigMap. */
 export interface StoredDocument {

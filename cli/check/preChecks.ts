@@ -1,5 +1,6 @@
+import type { V1NetworkPolicyEgressRule } from "@kubernetes/client-node";
 import { annotations, labels } from "../../lib/contract/names.ts";
-import type { KubeObject } from "../../lib/kube/KubeObject.ts";
+import type { ClusterPod, KubeObject, NetworkPolicy, Wire } from "../../lib/kube/KubeObject.ts";
 import { injectionVariables } from "../../webhook/inject/injectionSettings.ts";
 import { observeInstallations } from "../cluster/Installation.ts";
 import { observe } from "../cluster/observe.ts";
@@ -65,18 +66,7 @@ async function checkInstallations({ api, options }: Site): Promise<readonly Find
   return [{ severity: "warning", code: "installed-already", detail: `there is ${names.join(", ")}`, action }];
 }
 
-interface EgressRule {
-  readonly to?: readonly unknown[];
-  readonly ports?: readonly {
-    readonly port?: number | string;
-    readonly endPort?: number;
-    readonly protocol?: string;
-  }[];
-}
-
-interface NetworkPolicy extends KubeObject {
-  readonly spec?: { readonly policyTypes?: readonly string[]; readonly egress?: readonly EgressRule[] };
-}
+type EgressRule = Wire<V1NetworkPolicyEgressRule>;
 
 /**
  * The chart's provisioner.networkPolicy.apiPorts: that of the Service `kubernetes`, and that behind it, which most network
@@ -115,15 +105,6 @@ async function checkNetwork({ api, namespace, options }: Site): Promise<readonly
   return [{ severity: "warning", code: "egress-limited", detail, action }];
 }
 
-interface PortedPod extends KubeObject {
-  readonly spec?: {
-    readonly containers?: readonly {
-      readonly name: string;
-      readonly ports?: readonly { readonly containerPort: number }[];
-    }[];
-  };
-}
-
 /** The port that a pod's agent will have. */
 function agentPort({ metadata }: KubeObject): number {
   return Number(metadata.annotations?.[annotations.healthPort] ?? injectionVariables.healthPort.fallback);
@@ -131,7 +112,7 @@ function agentPort({ metadata }: KubeObject): number {
 
 async function checkPorts({ api, namespace, options }: Site): Promise<readonly Finding[]> {
   const collection = { apiVersion: "v1", kind: "Pod", namespace, labelSelector: labels.nodeType };
-  const found = await observe(api.list<PortedPod>(collection, options));
+  const found = await observe(api.list<ClusterPod>(collection, options));
   if (found.state === "unknown") return [notVisible(`pods of ${namespace}`, found.detail)];
   const pods = found.state === "seen" ? found.value.items : [];
   return pods

@@ -18,7 +18,7 @@ import type {
 } from "../../lib/kube/KubeApi.ts";
 import type { KubeObject } from "../../lib/kube/KubeObject.ts";
 import { systemClock } from "../../lib/runtime/Clock.ts";
-import { version } from "../../lib/runtime/version.ts";
+import { version } from "../../lib/runtime/runProgram.ts";
 import { withDeadline } from "../../lib/runtime/withDeadline.ts";
 import type { ClusterAccess } from "./readKubeconfig.ts";
 

@@ -1,51 +1,9 @@
-import type { KubeObject } from "../../lib/kube/KubeObject.ts";
+import type { Deployment, WebhookConfiguration } from "../../lib/kube/KubeObject.ts";
 import { type LabelSelector, matchesSelector } from "../../lib/kube/matchesSelector.ts";
 import { type InjectionSettings, parseInjectionSettings } from "../../webhook/inject/injectionSettings.ts";
 import { observe, type Observed } from "./observe.ts";
-import { observePolicies } from "./observePolicies.ts";
+import { type InjectionPolicy, observePolicies, type WebhookEntry } from "./observePolicies.ts";
 import type { ClusterApi } from "./openCluster.ts";
-
-export interface WebhookEntry {
-  readonly name: string;
-  readonly failurePolicy?: string;
-  readonly namespaceSelector?: LabelSelector;
-  readonly objectSelector?: LabelSelector;
-  readonly clientConfig: {
-    /** Base64. */
-    readonly caBundle?: string;
-    readonly service?: { readonly namespace: string; readonly name: string };
-  };
-}
-
-/** The parts of a MutatingWebhookConfiguration (admissionregistration.k8s.io/v1) that are read here. */
-export interface WebhookConfiguration extends KubeObject {
-  readonly webhooks?: readonly WebhookEntry[];
-}
-
-/** The parts of a Deployment (apps/v1) that are read here. */
-export interface WebhookDeployment extends KubeObject {
-  readonly spec?: {
-    readonly replicas?: number;
-    readonly template?: {
-      readonly spec?: {
-        readonly containers?: readonly {
-          readonly name: string;
-          readonly env?: readonly { readonly name: string; readonly value?: string }[];
-        }[];
-      };
-    };
-  };
-  readonly status?: { readonly availableReplicas?: number };
-}
-
-/** The MutatingAdmissionPolicy by which the API server itself injects. */
-export interface InjectionPolicy {
-  readonly name: string;
-  readonly isBound: boolean;
-  readonly parameter: Observed<KubeObject>;
-  /** What the API server's type checking says of its expressions. */
-  readonly typeWarnings: readonly string[];
-}
 
 /** One release of the chart in a cluster. */
 export interface Installation {
@@ -55,7 +13,7 @@ export interface Installation {
   /** The configuration's entry that is ours. */
   readonly entry: WebhookEntry;
   /** Named like the Service that the entry calls. */
-  readonly deployment: Observed<WebhookDeployment>;
+  readonly deployment: Observed<Deployment>;
 }
 
 /** Whether no webhook injects what the policy leaves out. */
@@ -113,11 +71,11 @@ async function observeDeployment(
   api: ClusterApi,
   { clientConfig: { service } }: WebhookEntry,
   signal: AbortSignal,
-): Promise<Observed<WebhookDeployment>> {
+): Promise<Observed<Deployment>> {
   if (!service) return { state: "unknown", detail: "the webhook is called by an address, not a Service" };
   const { namespace, name } = service;
   return observe(
-    api.get<WebhookDeployment>({ apiVersion: "apps/v1", kind: "Deployment", namespace, name }, { signal }),
+    api.get<Deployment>({ apiVersion: "apps/v1", kind: "Deployment", namespace, name }, { signal }),
   );
 }
 

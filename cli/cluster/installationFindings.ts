@@ -1,7 +1,8 @@
 import { labels } from "../../lib/contract/names.ts";
 import { type Finding, notVisible } from "../Finding.ts";
-import { type InjectionPolicy, type Installation, injectsByPolicyAlone } from "./Installation.ts";
+import { type Installation, injectsByPolicyAlone } from "./Installation.ts";
 import type { Observed } from "./observe.ts";
+import type { InjectionPolicy } from "./observePolicies.ts";
 
 /** What keeps the API server from injecting by its policy. */
 export function policyFindings({

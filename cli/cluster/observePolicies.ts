@@ -1,29 +1,34 @@
-import type { KubeObject } from "../../lib/kube/KubeObject.ts";
-import type { InjectionPolicy, WebhookEntry } from "./Installation.ts";
+import type {
+  V1MutatingAdmissionPolicy,
+  V1MutatingAdmissionPolicyBinding,
+  V1MutatingWebhook,
+  V1ValidatingAdmissionPolicy,
+} from "@kubernetes/client-node";
+import type { KubeObject, Wire } from "../../lib/kube/KubeObject.ts";
 import { observe, type Observed } from "./observe.ts";
 import type { ClusterApi } from "./openCluster.ts";
 
-/** The parts of a MutatingAdmissionPolicy (admissionregistration.k8s.io/v1) that are read here. */
-interface MutatingPolicy extends KubeObject {
-  readonly spec?: {
-    readonly failurePolicy?: string;
-    readonly matchConstraints?: Pick<WebhookEntry, "namespaceSelector" | "objectSelector">;
-  };
+/** The fields of a webhook that an injection policy also has, or can stand in for. */
+export type WebhookEntry = Pick<
+  Wire<V1MutatingWebhook>,
+  "name" | "failurePolicy" | "namespaceSelector" | "objectSelector" | "clientConfig"
+>;
+
+/** The MutatingAdmissionPolicy by which the API server itself injects. */
+export interface InjectionPolicy {
+  readonly name: string;
+  readonly isBound: boolean;
+  readonly parameter: Observed<KubeObject>;
+  /** What the API server's type checking says of its expressions. */
+  readonly typeWarnings: readonly string[];
 }
 
-interface PolicyBinding extends KubeObject {
-  readonly spec?: {
-    readonly policyName?: string;
-    readonly paramRef?: { readonly name?: string; readonly namespace?: string };
-  };
-}
+type MutatingPolicy = KubeObject & Wire<V1MutatingAdmissionPolicy>;
 
-/** The ValidatingAdmissionPolicy with the same expressions: it has a status, which a mutating one has not. */
-interface WarningPolicy extends KubeObject {
-  readonly status?: {
-    readonly typeChecking?: { readonly expressionWarnings?: readonly { readonly warning: string }[] };
-  };
-}
+type PolicyBinding = KubeObject & Wire<V1MutatingAdmissionPolicyBinding>;
+
+/** Has the same expressions as the mutating policy, and unlike it, a status. */
+type WarningPolicy = KubeObject & Wire<V1ValidatingAdmissionPolicy>;
 
 /** A policy by which the API server injects, in the terms of a webhook. */
 export interface ObservedPolicy {

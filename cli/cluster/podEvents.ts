@@ -1,21 +1,20 @@
+import type { CoreV1Event } from "@kubernetes/client-node";
 import type { CallOptions } from "../../lib/kube/KubeApi.ts";
-import type { KubeObject } from "../../lib/kube/KubeObject.ts";
+import type { KubeObject, Wire } from "../../lib/kube/KubeObject.ts";
 import type { ClusterApi } from "./openCluster.ts";
 
-/** The parts of an Event (core/v1) that are read here. */
-export interface ClusterEvent extends KubeObject {
-  readonly type?: string;
-  readonly reason?: string;
-  readonly message?: string;
-  readonly lastTimestamp?: string | null;
-  readonly eventTime?: string | null;
-  readonly involvedObject?: { readonly kind?: string; readonly name?: string };
-  /** The node, if a kubelet reports. */
-  readonly source?: { readonly host?: string };
-}
+type EventTime = "eventTime" | "lastTimestamp";
+
+/** An Event of core/v1. The server sends null for a time that is not set, which client-node's type does not allow. */
+export type ClusterEvent = KubeObject &
+  Omit<Wire<CoreV1Event>, EventTime> & { readonly [Field in EventTime]?: string | null };
 
 /** When it last happened. Those of events.k8s.io/v1 have no `lastTimestamp`. */
-export function eventTime({ eventTime, lastTimestamp, metadata }: ClusterEvent): string {
+export function eventTime({
+  eventTime,
+  lastTimestamp,
+  metadata,
+}: Pick<ClusterEvent, EventTime | "metadata">): string {
   return lastTimestamp ?? eventTime ?? metadata.creationTimestamp ?? "";
 }
 

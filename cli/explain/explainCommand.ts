@@ -1,5 +1,6 @@
 import { labels } from "../../lib/contract/names.ts";
-import { readRecord } from "../../lib/contract/readFields.ts";
+import { type Fields, readRecord } from "../../lib/contract/readFields.ts";
+import type { ClusterPod } from "../../lib/kube/KubeObject.ts";
 import { exitCodes } from "../../lib/runtime/exitCodes.ts";
 import { type Cluster, clusterHelp, clusterOptions, openCluster } from "../cluster/openCluster.ts";
 import { type Command, type Terminal, UsageError } from "../Command.ts";
@@ -16,7 +17,7 @@ import { parseOptions, type PodReference, readPodReference } from "../parseOptio
 import { readInput } from "../readInput.ts";
 import { visibleLine } from "../visibleText.ts";
 import { explainPod } from "./explainPod.ts";
-import { type ClusterPod, observePods, type PodSubject } from "./observePods.ts";
+import { observePods, type PodSubject } from "./observePods.ts";
 import { type Explanation, renderExplanations } from "./renderExplanation.ts";
 
 /** What `explain --help` prints. */
@@ -72,8 +73,6 @@ async function explainLive(
   if (!observation) throw new Error("a pod was looked at, and nothing was seen");
   return explainPod(observation);
 }
-
-type Fields = Readonly<Record<string, unknown>>;
 
 interface ReadSubjects {
   readonly subjects: readonly PodSubject[];

@@ -3,8 +3,7 @@ import type { InjectionContext, InjectionDecision } from "../../webhook/inject/I
 import { planInjection } from "../../webhook/inject/planInjection.ts";
 import { readPod } from "../../webhook/inject/Pod.ts";
 import { planPolicyInjection } from "../../webhook/policy/planPolicyInjection.ts";
-import type { NamespaceLimits } from "../../webhook/inject/resources/findObstacles.ts";
-import { withoutUsage } from "../../webhook/inject/resources/PodDemand.ts";
+import { type NamespaceLimits, withoutUsage } from "../../webhook/inject/resources/findObstacles.ts";
 import {
   chooseInstallation,
   deployedSettings,

@@ -1,12 +1,12 @@
 import { isIpv4 } from "../../lib/contract/ipv4.ts";
 import { annotations, labels, names } from "../../lib/contract/names.ts";
+import type { ClusterPod } from "../../lib/kube/KubeObject.ts";
 import { describeOutdatedAgent } from "../../webhook/inject/describeOutdatedAgent.ts";
 import type { InjectionDecision } from "../../webhook/inject/InjectionDecision.ts";
 import type { InjectionSettings } from "../../webhook/inject/injectionSettings.ts";
 import { readPod } from "../../webhook/inject/Pod.ts";
 import type { Finding } from "../Finding.ts";
 import { nextSteps, restartAdvice } from "./nextSteps.ts";
-import type { ClusterPod } from "./observePods.ts";
 
 interface InjectedAgent {
   readonly version: string;

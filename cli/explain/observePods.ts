@@ -1,31 +1,8 @@
-import type { KubeObject } from "../../lib/kube/KubeObject.ts";
+import type { ClusterPod, KubeObject } from "../../lib/kube/KubeObject.ts";
 import type { NamespaceLimits } from "../../webhook/inject/resources/findObstacles.ts";
 import { type Installation, observeInstallations } from "../cluster/Installation.ts";
 import { observe, type Observed, observeLimits } from "../cluster/observe.ts";
 import type { ClusterApi } from "../cluster/openCluster.ts";
-
-/** A container's state (core/v1 ContainerStatus), as far as it is read here. */
-interface ContainerStatus {
-  readonly name: string;
-  readonly state?: {
-    readonly running?: unknown;
-    readonly waiting?: { readonly reason?: string; readonly message?: string };
-    readonly terminated?: { readonly reason?: string; readonly exitCode?: number };
-  };
-}
-
-/** The parts of a Pod (core/v1) that explain reads; injection has its own idea of it. */
-export interface ClusterPod extends KubeObject {
-  readonly spec?: {
-    readonly containers?: readonly { readonly name: string }[];
-    readonly initContainers?: readonly { readonly name: string }[];
-  };
-  readonly status?: {
-    readonly podIPs?: readonly { readonly ip?: string }[];
-    readonly containerStatuses?: readonly ContainerStatus[];
-    readonly initContainerStatuses?: readonly ContainerStatus[];
-  };
-}
 
 export interface PodSubject {
   readonly kind: string;

@@ -7,7 +7,7 @@ import { editDocument, readAddition } from "../manifest/editDocument.ts";
 import { describeUnknownTemplate, findPodTemplates, type PodTemplate } from "../manifest/findPodTemplates.ts";
 import { type ManifestPart, flattenLists, parseManifests } from "../manifest/parseManifests.ts";
 import { QuotaShares } from "./QuotaShares.ts";
-import { readLimits, readNamespaces } from "./readLimits.ts";
+import { type ClusterLimits, readLimits, readNamespaces } from "./readLimits.ts";
 
 /** What was done about one pod of a manifest. */
 export interface InjectionReport {
@@ -34,7 +34,7 @@ export function describeReport(report: InjectionReport): readonly string[] {
   ];
 }
 
-export interface ManifestInjection {
+export interface ManifestInjection extends Partial<ClusterLimits> {
   readonly settings: InjectionSettings;
   /** `minor` of the API server that the manifests are for. */
   readonly serverMinor: number;
@@ -42,10 +42,6 @@ export interface ManifestInjection {
   readonly namespace: string;
   /** Of the manifests, for messages. */
   readonly source: string;
-  /** Of the cluster, by namespace, besides those in the stream. */
-  readonly limits?: ReadonlyMap<string, NamespaceLimits>;
-  /** `KIND NAMESPACE/NAME` of workloads that are in the cluster: its quotas count their pods. */
-  readonly existing?: ReadonlySet<string>;
 }
 
 export interface InjectedManifests {

@@ -1,4 +1,4 @@
-import { readRecord } from "../../lib/contract/readFields.ts";
+import { type Fields, readRecord } from "../../lib/contract/readFields.ts";
 import { resourceNames } from "../../lib/kube/http/resourcePath.ts";
 import type { KubeObject } from "../../lib/kube/KubeObject.ts";
 import type { NamespaceLimits } from "../../webhook/inject/resources/findObstacles.ts";
@@ -10,9 +10,6 @@ import type { ClusterChoice } from "../cluster/readKubeconfig.ts";
 import { CommandError, type Terminal } from "../Command.ts";
 import { findPodTemplates, type PodTemplate } from "../manifest/findPodTemplates.ts";
 import { parseManifests } from "../manifest/parseManifests.ts";
-import type { ManifestInjection } from "./injectManifests.ts";
-
-type Fields = Readonly<Record<string, unknown>>;
 
 /** The LimitRanges and ResourceQuotas among some objects, by namespace; `fallback`: of those that name none. */
 export function readLimits(
@@ -48,7 +45,12 @@ export function readNamespaces(
 }
 
 /** What the cluster says about the pods of a stream. */
-type ClusterLimits = Required<Pick<ManifestInjection, "limits" | "existing">>;
+export interface ClusterLimits {
+  /** By namespace, in addition to those in the stream. */
+  readonly limits: ReadonlyMap<string, NamespaceLimits>;
+  /** `KIND NAMESPACE/NAME` of workloads that are in the cluster: its quotas count their pods. */
+  readonly existing: ReadonlySet<string>;
+}
 
 async function exists(
   api: ClusterApi,
@@ -67,7 +69,7 @@ async function exists(
  */
 export async function readClusterLimits(
   text: string,
-  { namespace: fallback, source }: Pick<ManifestInjection, "namespace" | "source">,
+  { namespace: fallback, source }: { readonly namespace: string; readonly source: string },
   choice: ClusterChoice,
   terminal: Terminal,
 ): Promise<ClusterLimits> {

@@ -5,7 +5,7 @@ import type { Peer } from "../../lib/contract/Peer.ts";
 import { clusterName, duration } from "../../lib/contract/settingKinds.ts";
 import { resourcePath } from "../../lib/kube/http/resourcePath.ts";
 import type { CallOptions } from "../../lib/kube/KubeApi.ts";
-import type { KubeObject } from "../../lib/kube/KubeObject.ts";
+import type { KubeObject, Secret } from "../../lib/kube/KubeObject.ts";
 import { systemClock } from "../../lib/runtime/Clock.ts";
 import type { ClusterClient } from "../cluster/ClusterClient.ts";
 import { deployedSettings, observeInstallations } from "../cluster/Installation.ts";
@@ -51,14 +51,10 @@ const reader = "stellar-peers-reader";
 const tokenDeadline = 10_000;
 const pause = 200;
 
-interface TokenSecret extends KubeObject {
-  readonly data?: { readonly token?: string };
-}
-
 async function untilToken(api: ClusterClient, { name, namespace }: ReaderOptions, call: CallOptions) {
   const reference = { apiVersion: "v1", kind: "Secret", namespace, name };
   for (let waited = 0; waited < tokenDeadline; waited += pause) {
-    const { data } = await api.get<TokenSecret>(reference, call);
+    const { data } = await api.get<Secret>(reference, call);
     if (data?.token) return Buffer.from(data.token, "base64").toString("utf8");
     await systemClock.sleep(pause, call.signal);
   }

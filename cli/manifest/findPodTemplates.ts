@@ -1,4 +1,4 @@
-import { readRecord } from "../../lib/contract/readFields.ts";
+import { type Fields, readRecord } from "../../lib/contract/readFields.ts";
 
 /** Where an object of each kind keeps its pod, by the group of its API. */
 const workloads: Readonly<Record<string, readonly string[]>> = {
@@ -80,8 +80,6 @@ export function describeUnknownTemplate(template: UnknownTemplate, fallback: str
 }
 
 type Path = readonly (string | number)[];
-
-type Fields = Readonly<Record<string, unknown>>;
 
 export interface FoundTemplates {
   readonly templates: readonly PodTemplate[];

@@ -1,5 +1,5 @@
 import { type Document, type ErrorCode, parseDocument, type YAMLParseError } from "yaml";
-import { readRecord } from "../../lib/contract/readFields.ts";
+import { type Fields, readRecord } from "../../lib/contract/readFields.ts";
 import { CommandError } from "../Command.ts";
 import { ManifestError, splitStream, type StreamSlice } from "./splitStream.ts";
 import { jsonOptions, plainValue, yamlOptions } from "./yamlOptions.ts";
@@ -21,8 +21,6 @@ export interface ManifestPart {
   /** Absent: comments, directives and document ends between documents. */
   readonly document?: ManifestDocument;
 }
-
-type Fields = Readonly<Record<string, unknown>>;
 
 /** The objects among some values, those in Lists one by one. */
 export function flattenLists(values: readonly unknown[]): readonly Fields[] {

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { configMapKeys, labels } from "../../lib/contract/names.ts";
-import type { KubeObject } from "../../lib/kube/KubeObject.ts";
+import type { ClusterPod, ConfigMap, KubeObject } from "../../lib/kube/KubeObject.ts";
 import { matchesSelector } from "../../lib/kube/matchesSelector.ts";
 import { describeOutdatedAgent } from "../../webhook/inject/describeOutdatedAgent.ts";
 import { hasEnded, isValidator } from "../../webhook/inject/Pod.ts";
@@ -9,7 +9,7 @@ import { type Finding, notVisible } from "../Finding.ts";
 import { nextSteps } from "../explain/nextSteps.ts";
 import type { NamespaceStatus } from "./Status.ts";
 import { isInjected } from "./observeAgents.ts";
-import type { PeersConfigMap, StatusObservation, StatusPod } from "./observeStatus.ts";
+import type { StatusObservation } from "./observeStatus.ts";
 
 /** By the webhook's rule for a pod in an enabled namespace, as far as labels go. */
 function isWanted(pod: KubeObject): boolean {
@@ -17,7 +17,7 @@ function isWanted(pod: KubeObject): boolean {
   return wish === undefined ? isValidator(pod) : wish === "enabled";
 }
 
-function isBare(pod: StatusPod, release: Installation | undefined): boolean {
+function isBare(pod: ClusterPod, release: Installation | undefined): boolean {
   const isSeen = matchesSelector(pod.metadata.labels ?? {}, release?.entry.objectSelector);
   return isSeen && !isInjected(pod) && isWanted(pod) && !hasEnded(pod);
 }
@@ -28,7 +28,7 @@ function copyStatus(
   release: Installation | undefined,
 ): Pick<NamespaceStatus, "copy" | "revision"> {
   const { list, copies, peersNamespace } = observation;
-  const find = (namespace: string, all: readonly PeersConfigMap[]): PeersConfigMap | undefined =>
+  const find = (namespace: string, all: readonly ConfigMap[]): ConfigMap | undefined =>
     all.find(({ metadata }) => metadata.namespace === namespace);
   const original = list.state === "seen" ? list.value : undefined;
   const isOriginal = name === peersNamespace;

@@ -3,11 +3,10 @@ import { agentVariables } from "../../lib/contract/agentVariables.ts";
 import { annotations, labels, names } from "../../lib/contract/names.ts";
 import { readList, readName, readRecord, readText } from "../../lib/contract/readFields.ts";
 import { ApiError } from "../../lib/kube/ApiError.ts";
-import type { KubeObject } from "../../lib/kube/KubeObject.ts";
+import type { ClusterPod, KubeObject } from "../../lib/kube/KubeObject.ts";
 import { injectionVariables } from "../../webhook/inject/injectionSettings.ts";
 import { hasEnded } from "../../webhook/inject/Pod.ts";
 import type { ClusterApi } from "../cluster/openCluster.ts";
-import type { StatusPod } from "./observeStatus.ts";
 import { type AgentReport, longestText, readAgentReport } from "./readAgentReport.ts";
 
 /** Whether a pod has an agent, as far as its labels say. */
@@ -16,7 +15,7 @@ export function isInjected({ metadata }: KubeObject): boolean {
 }
 
 /** The port of a pod's agent, off its environment: on a node's network or in a mesh, it has no probe that names it. */
-function agentPort({ spec }: StatusPod): number {
+function agentPort({ spec }: ClusterPod): number {
   const containers = [...(spec?.containers ?? []), ...(spec?.initContainers ?? [])];
   const agent = readRecord<V1Container>(containers.find(({ name }) => name === names.container));
   const { kind, variable } = agentVariables.health;
@@ -36,7 +35,7 @@ const width = 16;
 const deadline = 5_000;
 
 /** On a node's network, the agent of another pod may have the port. Its name, if so. */
-function answersFor(answer: unknown, { metadata }: StatusPod): string | undefined {
+function answersFor(answer: unknown, { metadata }: ClusterPod): string | undefined {
   const pod = readRecord(readRecord(answer)?.["pod"]);
   const [namespace, name] = [readName(pod?.["namespace"]), readName(pod?.["name"])];
   if (name === undefined || (name === metadata.name && namespace === metadata.namespace)) return undefined;
@@ -72,7 +71,7 @@ interface Asking {
   readonly signal: AbortSignal;
 }
 
-async function ask(pod: StatusPod, { api, mayAsk, signal }: Asking): Promise<AgentAnswer> {
+async function ask(pod: ClusterPod, { api, mayAsk, signal }: Asking): Promise<AgentAnswer> {
   const { namespace = "", name = "" } = pod.metadata;
   const port = agentPort(pod);
   try {
@@ -106,7 +105,7 @@ async function ask(pod: StatusPod, { api, mayAsk, signal }: Asking): Promise<Age
  */
 export async function observeAgents(
   api: ClusterApi,
-  pods: readonly StatusPod[],
+  pods: readonly ClusterPod[],
   signal: AbortSignal,
 ): Promise<ReadonlyMap<string, AgentAnswer>> {
   const queue = pods.filter((pod) => isInjected(pod) && !hasEnded(pod));

@@ -3,9 +3,8 @@ import { defaultElectionTiming } from "../../lib/kube/election/electionTiming.ts
 import type { Lease } from "../../lib/kube/election/Lease.ts";
 import type { Collection } from "../../lib/kube/KubeApi.ts";
 import type { Clock } from "../../lib/runtime/Clock.ts";
-import type { KubeObject } from "../../lib/kube/KubeObject.ts";
+import type { ClusterPod, ConfigMap, KubeObject } from "../../lib/kube/KubeObject.ts";
 import type { InjectionSettings } from "../../webhook/inject/injectionSettings.ts";
-import type { PodContainer } from "../../webhook/inject/Pod.ts";
 import type { LinkStatus } from "../../lib/contract/LinkStatus.ts";
 import {
   chooseInstallation,
@@ -17,24 +16,10 @@ import { observe, type Observed } from "../cluster/observe.ts";
 import type { ClusterApi } from "../cluster/openCluster.ts";
 import { observeLinks } from "../link/observeLinks.ts";
 import { type AgentAnswer, observeAgents } from "./observeAgents.ts";
-import { readRenewal } from "./readLeader.ts";
-
-export interface PeersConfigMap extends KubeObject {
-  readonly data?: Readonly<Record<string, string>>;
-}
 
 /** The parts of a StellarNode (stellar.org/v1alpha1) that are read here. */
 export interface StellarNode extends KubeObject {
   readonly spec?: { readonly nodeType?: unknown; readonly suspended?: unknown };
-}
-
-/** A pod, with what runs in it where that is of interest. */
-export interface StatusPod extends KubeObject {
-  readonly spec?: {
-    readonly containers: readonly PodContainer[];
-    readonly initContainers?: readonly PodContainer[];
-  };
-  readonly status?: { readonly phase?: string };
 }
 
 /** All that a status depends on. */
@@ -51,7 +36,7 @@ export interface StatusObservation {
   /** Absent: all namespaces. */
   readonly onlyNamespace?: string;
   readonly installations: Observed<readonly Installation[]>;
-  readonly list: Observed<PeersConfigMap>;
+  readonly list: Observed<ConfigMap>;
   readonly lease: Observed<Lease>;
   /** The Lease was renewed while it was looked at, whatever the clocks say. */
   readonly isLeaseRenewed?: boolean;
@@ -62,9 +47,9 @@ export interface StatusObservation {
   /** Enabled ones, or the one asked for. */
   readonly namespaces: Observed<readonly KubeObject[]>;
   /** ConfigMaps of the list's name, wherever they are. */
-  readonly copies: Observed<readonly PeersConfigMap[]>;
+  readonly copies: Observed<readonly ConfigMap[]>;
   /** Validators, those that ask for an agent, and those that have one. */
-  readonly pods: Observed<readonly StatusPod[]>;
+  readonly pods: Observed<readonly ClusterPod[]>;
   /** What the agents of these say, by `namespace/pod`. */
   readonly agents: ReadonlyMap<string, AgentAnswer>;
   /** `absent`: the release follows no other clusters. */
@@ -138,13 +123,13 @@ class StatusReader {
     return this.all({ apiVersion: "stellar.org/v1alpha1", kind: "StellarNode", ...this.#scope });
   }
 
-  copies(name: string): Promise<Observed<readonly PeersConfigMap[]>> {
+  copies(name: string): Promise<Observed<readonly ConfigMap[]>> {
     return this.all({ apiVersion: "v1", kind: "ConfigMap", name, ...this.#scope });
   }
 
   /** In several questions, since a selector has no "or". Whole pods: metadata does not say that one has ended. */
-  async pods(): Promise<Observed<readonly StatusPod[]>> {
-    const found = new Map<string, StatusPod>();
+  async pods(): Promise<Observed<readonly ClusterPod[]>> {
+    const found = new Map<string, ClusterPod>();
     const bare = `${labels.injected}!=true`;
     const selectors = [
       `${labels.nodeType},${bare}`,
@@ -153,7 +138,7 @@ class StatusReader {
     ];
     for (const labelSelector of selectors) {
       const collection = { apiVersion: "v1", kind: "Pod", labelSelector, ...this.#scope };
-      const listed = await this.all<StatusPod>(collection);
+      const listed = await this.all<ClusterPod>(collection);
       if (listed.state !== "seen") return listed;
       for (const pod of listed.value) found.set(pod.metadata.uid ?? "", pod);
     }
@@ -184,7 +169,7 @@ export async function observeStatus(api: ClusterApi, question: StatusQuestion): 
   };
   const pods = await reader.pods();
   const { lease, ...renewal } = await reader.lease(peersLease, peersNamespace);
-  const list = await reader.one<PeersConfigMap>("v1", "ConfigMap", peersConfigMap, peersNamespace);
+  const list = await reader.one<ConfigMap>("v1", "ConfigMap", peersConfigMap, peersNamespace);
   return {
     // Only now: before the first request, a person may have had to sign in.
     now: clock.now(),
@@ -206,4 +191,20 @@ export async function observeStatus(api: ClusterApi, question: StatusQuestion): 
     agents: await observeAgents(api, pods.state === "seen" ? pods.value : [], signal),
     links: await observeLinks(api, installation, signal),
   };
+}
+
+/** Seconds, where the Lease says nothing: client-go's. */
+const usualDuration = 15;
+
+interface Renewal {
+  /** Negative if it is in the future; NaN if there was none. */
+  readonly secondsAgo: number;
+  /** Further ahead than the Lease lasts, nobody has renewed it then, and it would never count as old. */
+  readonly isRecent: boolean;
+}
+
+/** When a Lease was renewed, by its holder's clock and this machine's, which may differ. */
+export function readRenewal({ spec }: Lease, now: number): Renewal {
+  const secondsAgo = Math.round((now - Date.parse(spec?.renewTime ?? "")) / 1000);
+  return { secondsAgo, isRecent: Math.abs(secondsAgo) <= (spec?.leaseDurationSeconds ?? usualDuration) };
 }

@@ -1,5 +1,5 @@
 import { countQuorumSet, type Quorum, readQuorum } from "../../lib/contract/Quorum.ts";
-import { readRecord } from "../../lib/contract/readFields.ts";
+import { readFields } from "../../lib/contract/readFields.ts";
 
 /** One peer, as an agent reports it. */
 interface ReportedPeer {
@@ -72,10 +72,6 @@ export function describeQuorum({ core, quorum }: Pick<AgentReport, "core" | "quo
   return `${agree} of ${countQuorumSet(quorum)}${failAt > 0 ? `, stops at ${failAt}` : ""}`;
 }
 
-function fields(value: unknown): Readonly<Record<string, unknown>> {
-  return readRecord(value) ?? {};
-}
-
 /**
  * Characters of a text, and entries of a list, that are looked at: an agent says less, but anybody's pod may answer.
  */
@@ -92,7 +88,7 @@ function optional<K extends string>(key: K, value: unknown): Partial<Record<K, s
 }
 
 function readPeer(value: unknown): ReportedPeer {
-  const { cluster, namespace, name, peerString, planned, state } = fields(value);
+  const { cluster, namespace, name, peerString, planned, state } = readFields(value);
   return {
     ...optional("cluster", cluster),
     namespace: text(namespace),
@@ -104,13 +100,13 @@ function readPeer(value: unknown): ReportedPeer {
 }
 
 function readDiffers(value: unknown): Pick<ReportedView, "differs"> {
-  const { seconds, count: entries } = fields(value);
+  const { seconds, count: entries } = readFields(value);
   return typeof seconds === "number" ? { differs: { seconds, count: count(entries) } } : {};
 }
 
 /** Undefined for an older agent, and while one waits for its first picture. */
 function readView(value: unknown): ReportedView | undefined {
-  const { source, reason, hash, differs } = fields(value);
+  const { source, reason, hash, differs } = readFields(value);
   if (text(source) === "" || text(hash) === "") return undefined;
   return { source: text(source), reason: text(reason), hash: text(hash), ...readDiffers(differs) };
 }
@@ -120,7 +116,7 @@ function count(value: unknown): number {
 }
 
 function readCore(core: Readonly<Record<string, unknown>>): ReportedCore {
-  const { build, ledgerAgeSeconds: age, ledgerNumber } = fields(core["info"]);
+  const { build, ledgerAgeSeconds: age, ledgerNumber } = readFields(core["info"]);
   return {
     verdict: text(core["verdict"]) || "unknown",
     reason: text(core["reason"]),
@@ -136,13 +132,13 @@ function readCore(core: Readonly<Record<string, unknown>>): ReportedCore {
  * it says of leadership is left out: the Lease knows.
  */
 export function readAgentReport(value: unknown): AgentReport | undefined {
-  const { version, peers, apply, publish } = fields(value);
+  const { version, peers, apply, publish } = readFields(value);
   if (text(version) === "") return undefined;
-  const applied = fields(apply);
-  const core = fields(applied["core"]);
+  const applied = readFields(apply);
+  const core = readFields(applied["core"]);
   const view = readView(peers);
-  const quorum = readQuorum(fields(core["info"])["quorum"]);
-  const lastError = text(applied["lastError"]) || text(fields(publish)["lastError"]);
+  const quorum = readQuorum(readFields(core["info"])["quorum"]);
+  const lastError = text(applied["lastError"]) || text(readFields(publish)["lastError"]);
   return {
     version: text(version),
     ...optional("network", applied["network"]),

@@ -1,17 +1,13 @@
 import { formatLeaseHolder } from "../../lib/contract/leaseHolder.ts";
-import type { Lease } from "../../lib/kube/election/Lease.ts";
 import { type Finding, notVisible } from "../Finding.ts";
 import { isInjected } from "./observeAgents.ts";
-import type { StatusObservation } from "./observeStatus.ts";
+import { readRenewal, type StatusObservation } from "./observeStatus.ts";
 import type { LeaderStatus } from "./Status.ts";
 
 interface ReadLeader {
   readonly leader?: LeaderStatus;
   readonly findings: readonly Finding[];
 }
-
-/** Seconds, where the Lease says nothing: client-go's. */
-const usualDuration = 15;
 
 function finding(observation: StatusObservation, isSilent: boolean, detail: string): Finding {
   const { pods, peersNamespace, peersLease } = observation;
@@ -29,19 +25,6 @@ function finding(observation: StatusObservation, isSilent: boolean, detail: stri
 function describeRenewal(secondsAgo: number): string {
   if (Number.isNaN(secondsAgo)) return "never";
   return secondsAgo > 0 ? `${secondsAgo} s ago` : `${-secondsAgo} s in the future, and so at no known time,`;
-}
-
-interface Renewal {
-  /** Negative if it is in the future; NaN if there was none. */
-  readonly secondsAgo: number;
-  /** Further ahead than the Lease lasts, nobody has renewed it then, and it would never count as old. */
-  readonly isRecent: boolean;
-}
-
-/** When a Lease was renewed, by its holder's clock and this machine's, which may differ. */
-export function readRenewal({ spec }: Lease, now: number): Renewal {
-  const secondsAgo = Math.round((now - Date.parse(spec?.renewTime ?? "")) / 1000);
-  return { secondsAgo, isRecent: Math.abs(secondsAgo) <= (spec?.leaseDurationSeconds ?? usualDuration) };
 }
 
 /** Which agent is elected, and whether it shows itself, by the Lease alone. */

@@ -1,14 +1,22 @@
+/** An object from outside whose fields are not checked yet. */
+export type Fields = Readonly<Record<string, unknown>>;
+
 /** The fields of a type as they come from outside: any may be missing, or hold anything. */
 type Unchecked<T> = { readonly [Field in keyof T]?: unknown };
 
 /** True for an object that is no array. */
-export function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
+export function isRecord(value: unknown): value is Fields {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
 /** The value if it is an object and no array. `T` is the type that it claims to be. */
-export function readRecord<T = Readonly<Record<string, unknown>>>(value: unknown): Unchecked<T> | undefined {
+export function readRecord<T = Fields>(value: unknown): Unchecked<T> | undefined {
   return isRecord(value) ? value : undefined;
+}
+
+/** The fields of an object; none for any other value. */
+export function readFields(value: unknown): Fields {
+  return isRecord(value) ? value : {};
 }
 
 export function readList(value: unknown): readonly unknown[] {

@@ -1,4 +1,16 @@
-import type { V1ManagedFieldsEntry, V1ObjectMeta } from "@kubernetes/client-node";
+import type {
+  V1ConfigMap,
+  V1Deployment,
+  V1EndpointSlice,
+  V1ManagedFieldsEntry,
+  V1MutatingWebhookConfiguration,
+  V1NetworkPolicy,
+  V1ObjectMeta,
+  V1Pod,
+  V1RoleBinding,
+  V1Secret,
+  V1Service,
+} from "@kubernetes/client-node";
 
 /** A type of client-node as the API sends it: times are text. Read-only. */
 export type Wire<T> = T extends Date
@@ -19,6 +31,20 @@ export interface KubeObject {
   readonly kind: string;
   readonly metadata: ObjectMeta;
 }
+
+export type ConfigMap = KubeObject & Wire<V1ConfigMap>;
+export type Deployment = KubeObject & Wire<V1Deployment>;
+export type EndpointSlice = KubeObject & Wire<V1EndpointSlice>;
+export type NetworkPolicy = KubeObject & Wire<V1NetworkPolicy>;
+export type Secret = KubeObject & Wire<V1Secret>;
+export type Service = KubeObject & Wire<V1Service>;
+export type WebhookConfiguration = KubeObject & Wire<V1MutatingWebhookConfiguration>;
+
+/** A pod as the API server stores it, with its defaults. */
+export type ClusterPod = KubeObject & Wire<V1Pod>;
+
+/** A RoleBinding or a ClusterRoleBinding. */
+export type RoleBinding = KubeObject & Wire<V1RoleBinding>;
 
 /** `namespace/name`, or `/name` for a cluster-scoped object. */
 export function objectKey(object: KubeObject): string {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { after, before, describe, it } from "node:test";
-import type { ConfigMap } from "../../agent/publish/readStoredDocument.ts";
+import type { ConfigMap } from "../../lib/kube/KubeObject.ts";
 import { useControlPlane } from "../control-plane/useControlPlane.ts";
 import { FaultyProxy } from "../lib/kube/http/FaultyProxy.ts";
 import type { Fault, ProxiedRequest } from "../lib/kube/http/FaultyProxy.ts";

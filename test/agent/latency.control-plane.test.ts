@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { after, before, describe, it } from "node:test";
 import type { TestContext } from "node:test";
-import type { ConfigMap } from "../../agent/publish/readStoredDocument.ts";
+import type { ConfigMap } from "../../lib/kube/KubeObject.ts";
 import { useControlPlane } from "../control-plane/useControlPlane.ts";
 import { eventually, patience } from "../lib/runtime/eventually.ts";
 import { AgentsOnServer } from "./server/AgentsOnServer.ts";

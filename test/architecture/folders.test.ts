@@ -23,6 +23,18 @@ function isMain(path: string): boolean {
   return basename(path) === "main.ts";
 }
 
+/** Each import cycle as a chain of paths. Imports of types count. */
+function findCycles(all: readonly Pick<SourceModule, "path" | "imports">[]): readonly string[] {
+  const unvisited = new Map(all.map(({ path, imports }) => [path, imports]));
+  const visit = (path: string, chain: readonly string[]): string[] => {
+    if (chain.includes(path)) return [[...chain.slice(chain.indexOf(path)), path].join(" > ")];
+    const imports = unvisited.get(path) ?? [];
+    unvisited.delete(path);
+    return imports.flatMap((name) => visit(join(dirname(path), name), [...chain, path]));
+  };
+  return all.flatMap(({ path }) => visit(path, []));
+}
+
 describe("the folders", () => {
   it("hold every source file", () => {
     assert.ok(modules.length > 100, `only ${modules.length} files were found`);
@@ -86,6 +98,24 @@ describe("a file", () => {
     assert.deepEqual(long, []);
     const short = lengths.filter(({ lines }) => lines <= 12).map(({ path }) => path);
     assert.ok(short.length <= 30, `${short.length} files of at most 12 lines: ${short.join(", ")}`);
+  });
+
+  it("is in no import cycle, not even of types", () => {
+    assert.deepEqual(findCycles(modules), []);
+    const pair = [
+      { path: "a/one.ts", imports: ["../b/two.ts"] },
+      { path: "b/two.ts", imports: ["../a/one.ts"] },
+    ];
+    assert.deepEqual(findCycles(pair), ["a/one.ts > b/two.ts > a/one.ts"]);
+  });
+
+  it("has constructors of fewer than 40 lines", () => {
+    const atLeast = (lines: number): readonly string[] =>
+      modules
+        .filter(({ constructors }) => constructors.some((length) => length >= lines))
+        .map(({ path }) => path);
+    assert.deepEqual(atLeast(40), []);
+    assert.ok(atLeast(10).includes("agent/Agent.ts"));
   });
 
   it("is no barrel and no place for things without a name", () => {

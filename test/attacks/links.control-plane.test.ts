@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { after, before, describe, it } from "node:test";
 import type { HttpKubeApi } from "../../lib/kube/http/HttpKubeApi.ts";
-import type { EndpointSlice } from "../../webhook/provision/plan/planMirrors.ts";
+import type { EndpointSlice } from "../../lib/kube/KubeObject.ts";
 import { useControlPlane } from "../control-plane/useControlPlane.ts";
 import { AttackedCluster } from "./AttackedCluster.ts";
 import { eventuallySays, outcome } from "./outcome.ts";

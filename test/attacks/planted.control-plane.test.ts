@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { after, before, describe, it } from "node:test";
 import { annotations, labels, names } from "../../lib/contract/names.ts";
 import type { HttpKubeApi } from "../../lib/kube/http/HttpKubeApi.ts";
-import type { ConfigMap } from "../../webhook/provision/plan/ProvisionObservation.ts";
+import type { ConfigMap } from "../../lib/kube/KubeObject.ts";
 import { makePeer } from "../agent/publish/makePeer.ts";
 import { makeStored } from "../agent/publish/makeStored.ts";
 import { useControlPlane } from "../control-plane/useControlPlane.ts";

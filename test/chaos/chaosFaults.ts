@@ -1,5 +1,6 @@
 import { names } from "../../lib/contract/names.ts";
-import { authoritySecret, type Secret } from "../../webhook/tls/authoritySecret.ts";
+import type { Secret } from "../../lib/kube/KubeObject.ts";
+import { authoritySecret } from "../../webhook/tls/authoritySecret.ts";
 import { issueAuthority } from "../../webhook/tls/CertificateAuthority.ts";
 import type { RunningAgent } from "../lab/stage/Kubelet.ts";
 import type { ProcessCircumstances } from "../lab/stage/ManagedProcess.ts";

@@ -8,10 +8,11 @@ import { readEndpointSlice } from "../../agent/discover/read/readEndpointSlice.t
 import { readStellarNode } from "../../agent/discover/read/readStellarNode.ts";
 import { publicationPatch } from "../../agent/publish/ConfigMapClient.ts";
 import { planPublication } from "../../agent/publish/planPublication.ts";
-import { type ConfigMap, readStoredDocument } from "../../agent/publish/readStoredDocument.ts";
+import { readStoredDocument } from "../../agent/publish/readStoredDocument.ts";
 import { parsePeerDocument } from "../../lib/contract/parsePeerDocument.ts";
 import type { Peer } from "../../lib/contract/Peer.ts";
 import { renderPeers } from "../../lib/contract/renderPeers.ts";
+import type { ConfigMap } from "../../lib/kube/KubeObject.ts";
 import { objects } from "../agent/discover/objects.ts";
 import { picture } from "../agent/discover/picture.ts";
 import { makePeer } from "../agent/publish/makePeer.ts";

@@ -1,11 +1,11 @@
 import { isDeepStrictEqual } from "node:util";
-import type { ConfigMap } from "../../agent/publish/readStoredDocument.ts";
 import type { AgentStatus } from "../../lib/contract/AgentStatus.ts";
 import { annotations, configMapKeys } from "../../lib/contract/names.ts";
 import { parsePeerDocument } from "../../lib/contract/parsePeerDocument.ts";
 import { hashPeers, renderPeers } from "../../lib/contract/renderPeers.ts";
 import { parseRevision } from "../../lib/contract/revision.ts";
 import type { Lease } from "../../lib/kube/election/Lease.ts";
+import type { ConfigMap } from "../../lib/kube/KubeObject.ts";
 import type { CoreModel } from "../lab/fake-core/CoreModel.ts";
 import { peersObjects } from "../lab/peersObjects.ts";
 import { truthEntry } from "./Truth.ts";

@@ -2,12 +2,12 @@ import assert from "node:assert/strict";
 import { after, before, describe, it } from "node:test";
 import { labels } from "../../lib/contract/names.ts";
 import { HttpKubeApi } from "../../lib/kube/http/HttpKubeApi.ts";
+import type { ClusterPod } from "../../lib/kube/KubeObject.ts";
 import type { DroppedObject } from "../../lib/kube/ObjectFilter.ts";
 import { Reflector } from "../../lib/kube/reflector/Reflector.ts";
 import { systemClock } from "../../lib/runtime/Clock.ts";
 import { keptFields } from "../../webhook/keptFields.ts";
 import { readServiceAccount } from "../../webhook/provision/plan/ProvisionObservation.ts";
-import type { ValidatorPod } from "../../webhook/survey/surveyPods.ts";
 import { callServer } from "../control-plane/callServer.ts";
 import { useControlPlane } from "../control-plane/useControlPlane.ts";
 import { eventually, patience } from "../lib/runtime/eventually.ts";
@@ -20,7 +20,7 @@ describe("pods, as the provisioner follows them", { skip: control.skip, timeout:
   const failures: string[] = [];
   let api: HttpKubeApi;
   let namespace: string;
-  let reflector: Reflector<ValidatorPod>;
+  let reflector: Reflector<ClusterPod>;
   let stop: AbortController;
   let running: Promise<unknown>;
 
@@ -38,7 +38,7 @@ describe("pods, as the provisioner follows them", { skip: control.skip, timeout:
 
   function start(): void {
     stop = new AbortController();
-    reflector = new Reflector<ValidatorPod>({
+    reflector = new Reflector<ClusterPod>({
       api,
       clock: systemClock,
       random: { next: () => 0 },

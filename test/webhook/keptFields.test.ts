@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import * as fc from "fast-check";
 import { annotations, labels } from "../../lib/contract/names.ts";
+import type { ClusterPod, ConfigMap, RoleBinding } from "../../lib/kube/KubeObject.ts";
 import { keepFields, ObjectFilter } from "../../lib/kube/ObjectFilter.ts";
 import { describeOutdatedAgent } from "../../webhook/inject/describeOutdatedAgent.ts";
 import { parseInjectionSettings } from "../../webhook/inject/injectionSettings.ts";
@@ -10,12 +11,7 @@ import { keptFields, keptFieldsFor } from "../../webhook/keptFields.ts";
 import { describeEviction, planRemediation } from "../../webhook/survey/planRemediation.ts";
 import { planBindings } from "../../webhook/provision/plan/planBindings.ts";
 import { planCopies } from "../../webhook/provision/plan/planCopies.ts";
-import {
-  type ConfigMap,
-  readServiceAccount,
-  type RoleBinding,
-} from "../../webhook/provision/plan/ProvisionObservation.ts";
-import type { ValidatorPod } from "../../webhook/survey/surveyPods.ts";
+import { readServiceAccount } from "../../webhook/provision/plan/ProvisionObservation.ts";
 import { makePeer } from "../agent/publish/makePeer.ts";
 import { makeStored } from "../agent/publish/makeStored.ts";
 import { isKept } from "../lib/kube/isKept.ts";
@@ -30,7 +26,7 @@ const { settings } = parseInjectionSettings({ AGENT_IMAGE: "agent:2" }, "2.0.0")
 const context = injectionContext({ namespace: { name: "a", labels: { [labels.injection]: "enabled" } } });
 
 /** A pod with all that anybody may look at. */
-function fullPod(): ValidatorPod {
+function fullPod(): ClusterPod {
   const pod = makePod("v0", { agent: "1" });
   const container = {
     name: "core",

@@ -1,3 +1,4 @@
+import { type Fields, readRecord } from "../../lib/contract/readFields.ts";
 import type { InjectionDecision } from "../inject/InjectionDecision.ts";
 
 /** The part of an admission.k8s.io/v1 AdmissionReview's request that the webhook reads. */
@@ -50,14 +51,8 @@ type AdmissionReviewResult =
   | { readonly ok: true; readonly request: AdmissionRequest }
   | { readonly ok: false; readonly reason: ReviewRefusal; readonly detail: string };
 
-type Fields = Readonly<Record<string, unknown>>;
-
 function refuse(reason: ReviewRefusal, detail: string): AdmissionReviewResult {
   return { ok: false, reason, detail };
-}
-
-function fieldsOf(value: unknown): Fields | undefined {
-  return typeof value === "object" && value !== null && !Array.isArray(value) ? (value as Fields) : undefined;
 }
 
 /** Kubernetes's longest namespace, kind or uid. */
@@ -77,7 +72,7 @@ function parseJson(body: Buffer): { readonly value: unknown } | { readonly error
 }
 
 function readRequest(request: Fields): AdmissionRequest {
-  const kind = fieldsOf(request["kind"]) ?? {};
+  const kind = readRecord(request["kind"]) ?? {};
   return {
     uid: text(request["uid"]),
     operation: text(request["operation"]),
@@ -98,10 +93,10 @@ export function readAdmissionReview(body: Buffer | undefined): AdmissionReviewRe
   if (!body || body.length === 0) return refuse("empty-body", "the request has no body");
   const parsed = parseJson(body);
   if ("error" in parsed) return refuse("not-json", `the body is not JSON: ${parsed.error}`);
-  const review = fieldsOf(parsed.value);
+  const review = readRecord(parsed.value);
   if (review?.["kind"] !== "AdmissionReview" || review["apiVersion"] !== "admission.k8s.io/v1")
     return refuse("not-an-admission-review", "the body is not an AdmissionReview of admission.k8s.io/v1");
-  const request = fieldsOf(review["request"]);
+  const request = readRecord(review["request"]);
   if (!request) return refuse("no-request", "the AdmissionReview has no request");
   if (text(request["uid"]) === "") return refuse("no-uid", "the AdmissionReview's request has no uid");
   return { ok: true, request: readRequest(request) };

@@ -1,9 +1,10 @@
 import { ApiError } from "../../lib/kube/ApiError.ts";
 import type { EventRecorder } from "../../lib/kube/EventRecorder.ts";
 import type { KubeApi } from "../../lib/kube/KubeApi.ts";
+import type { ClusterPod } from "../../lib/kube/KubeObject.ts";
 import type { Clock } from "../../lib/runtime/Clock.ts";
 import type { Log } from "../../lib/runtime/Log.ts";
-import type { PodObservation, ValidatorPod } from "../survey/surveyPods.ts";
+import type { PodObservation } from "../survey/surveyPods.ts";
 import { type ServiceAccount, readServiceAccount } from "./plan/ProvisionObservation.ts";
 import type { ProvisionMetrics } from "./ProvisionReport.ts";
 
@@ -106,7 +107,7 @@ export class AccountCheck {
     this.#count([...accounts.values()]);
   }
 
-  async #check(account: ServiceAccount, pods: readonly ValidatorPod[], signal: AbortSignal): Promise<void> {
+  async #check(account: ServiceAccount, pods: readonly ClusterPod[], signal: AbortSignal): Promise<void> {
     const found = await this.#find(account, signal);
     if (found === undefined) return;
     const key = accountKey(account);
@@ -138,7 +139,7 @@ export class AccountCheck {
     }
   }
 
-  #record(account: ServiceAccount, pods: readonly ValidatorPod[]): void {
+  #record(account: ServiceAccount, pods: readonly ClusterPod[]): void {
     const key = accountKey(account);
     for (const pod of pods) {
       if (!readServiceAccount(pod).some((one) => accountKey(one) === key)) continue;

@@ -1,5 +1,6 @@
 import { ApiError } from "../../lib/kube/ApiError.ts";
 import type { KubeApi } from "../../lib/kube/KubeApi.ts";
+import type { ConfigMap } from "../../lib/kube/KubeObject.ts";
 import { Reflector } from "../../lib/kube/reflector/Reflector.ts";
 import type { Clock } from "../../lib/runtime/Clock.ts";
 import type { Log } from "../../lib/runtime/Log.ts";
@@ -9,7 +10,6 @@ import { runTasks } from "../../lib/runtime/runTasks.ts";
 import type { InjectionSettings } from "../inject/injectionSettings.ts";
 import type { NamespaceLimits } from "../inject/resources/findObstacles.ts";
 import { foldLimits } from "../policy/foldLimits.ts";
-import type { ConfigMap } from "./plan/ProvisionObservation.ts";
 import { RetryTimes } from "./write/RetryTimes.ts";
 
 export interface ParameterLimitsOptions {

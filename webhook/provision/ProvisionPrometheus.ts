@@ -4,69 +4,71 @@ import type { ProblemCounts, ProvisionMetrics } from "./ProvisionReport.ts";
 
 /** The provisioner's metrics; all zero in a replica that does not lead. */
 export class ProvisionPrometheus implements ProvisionMetrics {
-  readonly #namespaces: Gauge;
-  readonly #problems: Gauge<"kind">;
-  readonly #missing: Gauge<"namespace">;
-  readonly #outdated: Gauge<"namespace">;
-  readonly #evicted: Counter;
-  readonly #missingAccounts: Gauge<"namespace">;
-  readonly #missingParameter: Gauge;
-  readonly #linkAge: Gauge<"link">;
-  readonly #linkedValidators: Gauge<"link">;
+  readonly #namespaces = new Gauge({
+    name: "stellar_peer_webhook_enabled_namespaces",
+    help: "Namespaces that this replica provisions; 0 if it does not lead.",
+    registers: [],
+  });
+  readonly #problems = new Gauge({
+    name: "stellar_peer_webhook_unprovisioned_objects",
+    help: "Objects that the provisioner can't maintain: foreign (not created by it), failed, contested (others keep changing them) or unbound (service accounts without rights).",
+    labelNames: ["kind"] as const,
+    registers: [],
+  });
+  readonly #missing = new Gauge({
+    name: "stellar_peer_webhook_pods_without_agent",
+    help: "Validator pods in enabled namespaces without an agent; restart them.",
+    labelNames: ["namespace"] as const,
+    registers: [],
+  });
+  readonly #outdated = new Gauge({
+    name: "stellar_peer_webhook_pods_with_other_agent",
+    help: "Pods with an agent of another version or image than new pods get.",
+    labelNames: ["namespace"] as const,
+    registers: [],
+  });
+  readonly #evicted = new Counter({
+    name: "stellar_peer_webhook_evictions_total",
+    help: "Pods without an agent that were evicted, so that their replacements get one.",
+    registers: [],
+  });
+  readonly #missingAccounts = new Gauge({
+    name: "stellar_peer_webhook_missing_service_accounts",
+    help: "Missing service accounts of injected pods; their agents have no rights.",
+    labelNames: ["namespace"] as const,
+    registers: [],
+  });
+  readonly #missingParameter = new Gauge({
+    name: "stellar_peer_webhook_policy_parameter_missing",
+    help: "1 when the injection policy's ConfigMap is missing, so that pods get no agent.",
+    registers: [],
+  });
+  readonly #linkAge = new Gauge({
+    name: "stellar_peer_webhook_link_age_seconds",
+    help: "Time since a linked cluster's list was last known to be current.",
+    labelNames: ["link"] as const,
+    registers: [],
+  });
+  readonly #linkedValidators = new Gauge({
+    name: "stellar_peer_webhook_linked_validators",
+    help: "Validators of a linked cluster that are peers here.",
+    labelNames: ["link"] as const,
+    registers: [],
+  });
 
   constructor(registry: Registry) {
-    const registers = [registry];
-    this.#namespaces = new Gauge({
-      name: "stellar_peer_webhook_enabled_namespaces",
-      help: "Namespaces that this replica provisions; 0 if it does not lead.",
-      registers,
-    });
-    this.#problems = new Gauge({
-      name: "stellar_peer_webhook_unprovisioned_objects",
-      help: "Objects that the provisioner can't maintain: foreign (not created by it), failed, contested (others keep changing them) or unbound (service accounts without rights).",
-      labelNames: ["kind"] as const,
-      registers,
-    });
-    this.#missing = new Gauge({
-      name: "stellar_peer_webhook_pods_without_agent",
-      help: "Validator pods in enabled namespaces without an agent; restart them.",
-      labelNames: ["namespace"] as const,
-      registers,
-    });
-    this.#outdated = new Gauge({
-      name: "stellar_peer_webhook_pods_with_other_agent",
-      help: "Pods with an agent of another version or image than new pods get.",
-      labelNames: ["namespace"] as const,
-      registers,
-    });
-    this.#evicted = new Counter({
-      name: "stellar_peer_webhook_evictions_total",
-      help: "Pods without an agent that were evicted, so that their replacements get one.",
-      registers,
-    });
-    this.#missingAccounts = new Gauge({
-      name: "stellar_peer_webhook_missing_service_accounts",
-      help: "Missing service accounts of injected pods; their agents have no rights.",
-      labelNames: ["namespace"] as const,
-      registers,
-    });
-    this.#missingParameter = new Gauge({
-      name: "stellar_peer_webhook_policy_parameter_missing",
-      help: "1 when the injection policy's ConfigMap is missing, so that pods get no agent.",
-      registers,
-    });
-    this.#linkAge = new Gauge({
-      name: "stellar_peer_webhook_link_age_seconds",
-      help: "Time since a linked cluster's list was last known to be current.",
-      labelNames: ["link"] as const,
-      registers,
-    });
-    this.#linkedValidators = new Gauge({
-      name: "stellar_peer_webhook_linked_validators",
-      help: "Validators of a linked cluster that are peers here.",
-      labelNames: ["link"] as const,
-      registers,
-    });
+    const metrics = [
+      this.#namespaces,
+      this.#problems,
+      this.#missing,
+      this.#outdated,
+      this.#evicted,
+      this.#missingAccounts,
+      this.#missingParameter,
+      this.#linkAge,
+      this.#linkedValidators,
+    ];
+    for (const metric of metrics) registry.registerMetric(metric);
   }
 
   links(links: readonly LinkStatus[]): void {

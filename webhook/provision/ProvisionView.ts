@@ -2,26 +2,29 @@ import { labels, names } from "../../lib/contract/names.ts";
 import type { ApiError } from "../../lib/kube/ApiError.ts";
 import type { Lease } from "../../lib/kube/election/Lease.ts";
 import type { Collection, KubeApi } from "../../lib/kube/KubeApi.ts";
-import type { KubeObject } from "../../lib/kube/KubeObject.ts";
+import type {
+  ClusterPod,
+  ConfigMap,
+  EndpointSlice,
+  KubeObject,
+  NetworkPolicy,
+  RoleBinding,
+  Service,
+} from "../../lib/kube/KubeObject.ts";
 import { Reflector } from "../../lib/kube/reflector/Reflector.ts";
 import type { Clock } from "../../lib/runtime/Clock.ts";
 import type { Random } from "../../lib/runtime/Random.ts";
 import { runTasks } from "../../lib/runtime/runTasks.ts";
-import type { PodObservation, ValidatorPod } from "../survey/surveyPods.ts";
+import type { PodObservation } from "../survey/surveyPods.ts";
 import type { LinkedClusters } from "./links/LinkedClusters.ts";
 import type { ListMemory } from "./ListMemory.ts";
 import type { ListCopy } from "./plan/ListCopy.ts";
-import type { EndpointSlice } from "./plan/planMirrors.ts";
 import { ownLabels } from "./plan/ProvisionAction.ts";
 import {
-  type ConfigMap,
   type LinksObservation,
-  type NetworkPolicy,
   type ProvisionObservation,
   type ProvisionSettings,
-  type RoleBinding,
   readServiceAccount,
-  type Service,
 } from "./plan/ProvisionObservation.ts";
 import { RecentAccounts } from "./RecentAccounts.ts";
 
@@ -103,9 +106,9 @@ export class ProvisionView {
   readonly #options: ProvisionViewOptions;
   readonly #recentAccounts = new RecentAccounts();
   readonly #namespaces: Reflector<KubeObject>;
-  readonly #pods: Reflector<ValidatorPod>;
-  readonly #validatorsWithoutAgent: Reflector<ValidatorPod>;
-  readonly #podsRequestingAgent: Reflector<ValidatorPod>;
+  readonly #pods: Reflector<ClusterPod>;
+  readonly #validatorsWithoutAgent: Reflector<ClusterPod>;
+  readonly #podsRequestingAgent: Reflector<ClusterPod>;
   readonly #original: Reflector<ConfigMap>;
   readonly #lease: Reflector<Lease>;
   readonly #copies: Reflector<ConfigMap | ListCopy>;

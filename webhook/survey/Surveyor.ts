@@ -2,6 +2,7 @@ import { ApiError } from "../../lib/kube/ApiError.ts";
 import type { Lease } from "../../lib/kube/election/Lease.ts";
 import type { EventRecorder } from "../../lib/kube/EventRecorder.ts";
 import type { KubeApi } from "../../lib/kube/KubeApi.ts";
+import type { ClusterPod } from "../../lib/kube/KubeObject.ts";
 import type { Clock } from "../../lib/runtime/Clock.ts";
 import type { Log } from "../../lib/runtime/Log.ts";
 import type { Notifier } from "../../lib/runtime/Notifier.ts";
@@ -16,7 +17,7 @@ import {
   planRemediation,
   readEviction,
 } from "./planRemediation.ts";
-import { type PodObservation, type PodSurvey, surveyPods, type ValidatorPod } from "./surveyPods.ts";
+import { type PodObservation, type PodSurvey, surveyPods } from "./surveyPods.ts";
 
 /** The survey's metrics. A namespace that a map lacks has 0. */
 export interface SurveyMetrics {
@@ -56,7 +57,7 @@ const period = 30_000;
 /** Milliseconds between two evictions: a validator needs time to catch up, and the watches to show what happened. */
 const spacing = 60_000;
 
-function countByNamespace(pods: readonly ValidatorPod[]): ReadonlyMap<string, number> {
+function countByNamespace(pods: readonly ClusterPod[]): ReadonlyMap<string, number> {
   const counts = new Map<string, number>();
   for (const { metadata } of pods)
     counts.set(metadata.namespace ?? "", (counts.get(metadata.namespace ?? "") ?? 0) + 1);
@@ -176,7 +177,7 @@ export class Surveyor {
         "AgentOutdated",
         `its peer agent ${describeOutdatedAgent(pod, settings) ?? "is outdated"}; restart the pod when convenient`,
       );
-    const names = (pods: readonly ValidatorPod[]): string[] =>
+    const names = (pods: readonly ClusterPod[]): string[] =>
       pods.map(({ metadata }) => `${metadata.namespace ?? ""}/${metadata.name ?? ""}`).toSorted();
     const report = { missing: names(missing), outdated: names(outdated) };
     const text = JSON.stringify(report);
@@ -193,7 +194,7 @@ export class Surveyor {
     );
   }
 
-  async #evict(pod: ValidatorPod, signal: AbortSignal): Promise<void> {
+  async #evict(pod: ClusterPod, signal: AbortSignal): Promise<void> {
     const { api, clock, log, metrics } = this.#options;
     const { namespace = "", name = "", uid = "" } = pod.metadata;
     this.#evictedAt = clock.monotonic();
@@ -215,7 +216,7 @@ export class Surveyor {
     this.#record(pod, "Normal", "AgentEvicted", "evicted, because the replacement gets a peer agent");
   }
 
-  #record({ metadata }: ValidatorPod, type: "Normal" | "Warning", reason: string, note: string): void {
+  #record({ metadata }: ClusterPod, type: "Normal" | "Warning", reason: string, note: string): void {
     const { namespace = "", name = "", uid } = metadata;
     const regarding = { apiVersion: "v1", kind: "Pod", namespace, name, ...(uid !== undefined && { uid }) };
     this.#options.events.record({ regarding, type, reason, action: "Survey", note });

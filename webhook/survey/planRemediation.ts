@@ -2,9 +2,10 @@ import { labels, names, prefix } from "../../lib/contract/names.ts";
 import { publicNetwork } from "../../lib/contract/networks.ts";
 import { readRecord } from "../../lib/contract/readFields.ts";
 import type { Lease } from "../../lib/kube/election/Lease.ts";
+import type { ClusterPod } from "../../lib/kube/KubeObject.ts";
 import { meshProxies } from "../inject/agentContainer.ts";
 import { hasCompleted, hasEnded, isValidator } from "../inject/Pod.ts";
-import type { PodObservation, PodSurvey, ValidatorPod } from "./surveyPods.ts";
+import type { PodObservation, PodSurvey } from "./surveyPods.ts";
 
 /** An evicted pod, as the next leader must know it. */
 export interface Eviction {
@@ -51,18 +52,18 @@ export function noteEviction(lease: Lease, eviction: Eviction | undefined): Leas
 
 export type RemediationPlan =
   | { readonly action: "nothing" }
-  | { readonly action: "evict"; readonly pod: ValidatorPod }
+  | { readonly action: "evict"; readonly pod: ClusterPod }
   | { readonly action: "wait"; readonly reason: string };
 
-function isReady({ status }: ValidatorPod): boolean {
+function isReady({ status }: ClusterPod): boolean {
   return status?.conditions?.some(({ type, status: state }) => type === "Ready" && state === "True") ?? false;
 }
 
-function isTerminating({ metadata }: ValidatorPod): boolean {
+function isTerminating({ metadata }: ClusterPod): boolean {
   return metadata.deletionTimestamp !== undefined;
 }
 
-function nameOf({ metadata }: Pick<ValidatorPod, "metadata">): string {
+function nameOf({ metadata }: Pick<ClusterPod, "metadata">): string {
   return `${metadata.namespace ?? ""}/${metadata.name ?? ""}`;
 }
 
@@ -73,7 +74,7 @@ const companions = new Set<string>([names.container, ...meshProxies, "linkerd-pr
  * Without a readiness probe, a container is ready as soon as it runs (Kubernetes, "Pod Lifecycle"), but Core may catch
  * up for hours.
  */
-function hasReadinessProbe({ spec }: ValidatorPod): boolean {
+function hasReadinessProbe({ spec }: ClusterPod): boolean {
   const containers = spec?.containers ?? [];
   return containers.some(({ name, readinessProbe }) => readinessProbe && !companions.has(name));
 }
@@ -82,7 +83,7 @@ function hasReadinessProbe({ spec }: ValidatorPod): boolean {
  * Without a controller, nothing would replace an evicted pod. A Job's pod would lose its work; it never has
  * restartPolicy Always (Kubernetes, "Jobs").
  */
-function isReplaceable(pod: ValidatorPod): boolean {
+function isReplaceable(pod: ClusterPod): boolean {
   return controllerOf(pod) !== undefined && (pod.spec?.restartPolicy ?? "Always") === "Always";
 }
 
@@ -90,7 +91,7 @@ function isReplaceable(pod: ValidatorPod): boolean {
  * Pods without the operator's label may belong to any network. The label tells only public networks apart: for private
  * ones the operator hashes different fields, depending on its version and on how the passphrase is given.
  */
-function mayShareNetwork(one: ValidatorPod, other: ValidatorPod): boolean {
+function mayShareNetwork(one: ClusterPod, other: ClusterPod): boolean {
   const [first, second] = [one, other].map(({ metadata }) => {
     const network = metadata.labels?.[labels.network];
     return network === undefined ? undefined : (publicNetwork(network) ?? "private");
@@ -99,7 +100,7 @@ function mayShareNetwork(one: ValidatorPod, other: ValidatorPod): boolean {
 }
 
 /** Other pods of the operator, such as Horizon's, have no say in whether a quorum stands. */
-function mayVote(pod: ValidatorPod): boolean {
+function mayVote(pod: ClusterPod): boolean {
   const { [labels.injection]: injection, [labels.nodeType]: type } = pod.metadata.labels ?? {};
   return type === undefined || isValidator(pod) || injection === "enabled";
 }
@@ -108,7 +109,7 @@ function mayVote(pod: ValidatorPod): boolean {
  * Namespace, kind and name of the controller that replaces the pod. A restarted Deployment has another ReplicaSet, but
  * their names differ only in the end, the value of the label pod-template-hash (Kubernetes, "Deployments").
  */
-function controllerOf({ metadata }: ValidatorPod): string | undefined {
+function controllerOf({ metadata }: ClusterPod): string | undefined {
   const owner = metadata.ownerReferences?.find(({ controller }) => controller === true);
   const { "pod-template-hash": hash } = metadata.labels ?? {};
   const end = hash === undefined ? "" : `-${hash}`;
@@ -116,7 +117,7 @@ function controllerOf({ metadata }: ValidatorPod): string | undefined {
 }
 
 /** What the next leader must know of this pod once it is evicted. */
-export function describeEviction(pod: ValidatorPod, { bare, injected }: PodObservation): Eviction {
+export function describeEviction(pod: ClusterPod, { bare, injected }: PodObservation): Eviction {
   const { namespace = "", name = "", uid = "" } = pod.metadata;
   const controller = controllerOf(pod) ?? "";
   const siblings = [...bare, ...injected]
@@ -128,8 +129,8 @@ export function describeEviction(pod: ValidatorPod, { bare, injected }: PodObser
 /** Pods that the evicted pod's controller has created since. */
 function replacementsOf(
   { controller, siblings, uid }: Eviction,
-  pods: readonly ValidatorPod[],
-): readonly ValidatorPod[] {
+  pods: readonly ClusterPod[],
+): readonly ClusterPod[] {
   return pods.filter(
     (pod) => controllerOf(pod) === controller && ![uid, ...siblings].includes(pod.metadata.uid ?? ""),
   );
@@ -152,7 +153,7 @@ export function forgetReplaced(
 }
 
 /** Why the last eviction forbids another one: its pod did not come back, or came back without an agent. */
-function failureOf(evicted: Eviction, bare: readonly ValidatorPod[]): string {
+function failureOf(evicted: Eviction, bare: readonly ClusterPod[]): string {
   const [replacement] = replacementsOf(evicted, bare);
   return replacement
     ? `${nameOf(replacement)} was evicted and has no agent again: is the webhook called? If so, restart the pod`
@@ -160,7 +161,7 @@ function failureOf(evicted: Eviction, bare: readonly ValidatorPod[]): string {
 }
 
 /** Why the candidate must stay while one of these pods, which may be of its network or itself, is as it is. */
-function findObjection(candidate: ValidatorPod, pods: readonly ValidatorPod[]): string | undefined {
+function findObjection(candidate: ClusterPod, pods: readonly ClusterPod[]): string | undefined {
   for (const pod of pods) {
     if (!mayShareNetwork(candidate, pod) || (hasCompleted(pod) && !isTerminating(pod))) continue;
     if (!hasReadinessProbe(pod))
@@ -182,7 +183,7 @@ export function planRemediation(
   evicted: Eviction | undefined,
   refused: readonly string[],
 ): RemediationPlan {
-  const turnOf = ({ metadata }: ValidatorPod): number => refused.indexOf(metadata.uid ?? "");
+  const turnOf = ({ metadata }: ClusterPod): number => refused.indexOf(metadata.uid ?? "");
   const candidates = missing
     .filter(isReplaceable)
     .toSorted((one, other) => turnOf(one) - turnOf(other) || (nameOf(one) < nameOf(other) ? -1 : 1));

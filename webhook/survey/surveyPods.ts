@@ -1,29 +1,25 @@
-import type { V1Pod } from "@kubernetes/client-node";
-import type { KubeObject, Wire } from "../../lib/kube/KubeObject.ts";
+import type { ClusterPod } from "../../lib/kube/KubeObject.ts";
 import { describeOutdatedAgent } from "../inject/describeOutdatedAgent.ts";
 import type { InjectionSettings } from "../inject/injectionSettings.ts";
 import { planInjection } from "../inject/planInjection.ts";
-import type { NamespaceLimits } from "../inject/resources/findObstacles.ts";
-import { withoutUsage } from "../inject/resources/PodDemand.ts";
+import { type NamespaceLimits, withoutUsage } from "../inject/resources/findObstacles.ts";
 import { hasEnded } from "../inject/Pod.ts";
-
-export type ValidatorPod = KubeObject & Wire<V1Pod>;
 
 /** Pods that have or should have an agent. */
 export interface PodObservation {
   /** Enabled namespaces with their labels. */
   readonly namespaces: ReadonlyMap<string, Readonly<Record<string, string>>>;
-  readonly injected: readonly ValidatorPod[];
+  readonly injected: readonly ClusterPod[];
   /** Validators, and pods whose label requests an agent, without one. */
-  readonly bare: readonly ValidatorPod[];
+  readonly bare: readonly ClusterPod[];
 }
 
 /** Validator pods in enabled namespaces that should be restarted. */
 export interface PodSurvey {
   /** They have no agent; a new pod would get one. */
-  readonly missing: readonly ValidatorPod[];
+  readonly missing: readonly ClusterPod[];
   /** A new pod would get an agent of another version or image. */
-  readonly outdated: readonly ValidatorPod[];
+  readonly outdated: readonly ClusterPod[];
 }
 
 interface SurveyOptions {

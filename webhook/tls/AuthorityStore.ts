@@ -1,10 +1,11 @@
 import { ApiError } from "../../lib/kube/ApiError.ts";
 import type { KubeApi } from "../../lib/kube/KubeApi.ts";
+import type { Secret } from "../../lib/kube/KubeObject.ts";
 import { Reflector } from "../../lib/kube/reflector/Reflector.ts";
 import type { Clock } from "../../lib/runtime/Clock.ts";
 import type { Log } from "../../lib/runtime/Log.ts";
 import type { Random } from "../../lib/runtime/Random.ts";
-import { authoritySecret, readAuthority, type Secret } from "./authoritySecret.ts";
+import { authoritySecret, readAuthority } from "./authoritySecret.ts";
 import { type CertificateAuthority, issueAuthority } from "./CertificateAuthority.ts";
 import { certificateLife, planAuthority } from "./planCertificates.ts";
 

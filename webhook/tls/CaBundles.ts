@@ -1,14 +1,11 @@
-import type { V1MutatingWebhookConfiguration } from "@kubernetes/client-node";
 import { ApiError } from "../../lib/kube/ApiError.ts";
 import type { KubeApi, Patch } from "../../lib/kube/KubeApi.ts";
-import type { KubeObject, Wire } from "../../lib/kube/KubeObject.ts";
+import type { WebhookConfiguration } from "../../lib/kube/KubeObject.ts";
 import { Reflector } from "../../lib/kube/reflector/Reflector.ts";
 import type { Clock } from "../../lib/runtime/Clock.ts";
 import type { Log } from "../../lib/runtime/Log.ts";
 import type { Random } from "../../lib/runtime/Random.ts";
 import type { CertificateAuthority } from "./CertificateAuthority.ts";
-
-export type WebhookConfiguration = KubeObject & Wire<V1MutatingWebhookConfiguration>;
 
 /** Every CA certificate that the API server must trust, in PEM, the signing one first. */
 export function trustBundle({ signing, next, previous }: CertificateAuthority): string {

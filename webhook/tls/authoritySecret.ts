@@ -1,7 +1,6 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
-import type { V1Secret } from "@kubernetes/client-node";
 import { labels, names } from "../../lib/contract/names.ts";
-import type { KubeObject, Wire } from "../../lib/kube/KubeObject.ts";
+import type { Secret } from "../../lib/kube/KubeObject.ts";
 import type { CertificateAuthority, SigningPair } from "./CertificateAuthority.ts";
 
 const block = /-----BEGIN CERTIFICATE-----[\s\S]+?-----END CERTIFICATE-----/g;
@@ -10,8 +9,6 @@ const block = /-----BEGIN CERTIFICATE-----[\s\S]+?-----END CERTIFICATE-----/g;
 function splitCertificates(pem: string): readonly string[] {
   return (pem.match(block) ?? []).map((certificate) => `${certificate}\n`);
 }
-
-export type Secret = KubeObject & Wire<V1Secret>;
 
 function encode(text: string): string {
   return Buffer.from(text).toString("base64");

@@ -1,9 +1,8 @@
 import { backoffDelay } from "../../runtime/backoffDelay.ts";
 import { ApiError } from "../ApiError.ts";
-import { type ElectionDecision, decideElection } from "./decideElection.ts";
+import { decideElection, type ElectionDecision, type ObservedLease } from "./decideElection.ts";
 import { pause } from "./electionTiming.ts";
 import type { Lease } from "./Lease.ts";
-import type { ObservedLease } from "./observeLease.ts";
 import type { StandbyOptions } from "./Standby.ts";
 
 export interface CandidacyOptions extends StandbyOptions {

@@ -1,5 +1,12 @@
 import type { Lease } from "./Lease.ts";
-import type { ObservedLease } from "./observeLease.ts";
+
+/** The Lease as this process last saw it. */
+export interface ObservedLease {
+  /** Absent if the Lease does not exist. */
+  readonly lease?: Lease;
+  /** When this process first saw this record, in monotonic milliseconds. */
+  readonly since: number;
+}
 
 /** A manually edited record may block candidates for at most this many lease durations. */
 const longestTerm = 3;

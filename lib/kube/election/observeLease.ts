@@ -3,17 +3,10 @@ import type { Clock } from "../../runtime/Clock.ts";
 import type { Random } from "../../runtime/Random.ts";
 import type { KubeApi } from "../KubeApi.ts";
 import { Reflector } from "../reflector/Reflector.ts";
+import type { ObservedLease } from "./decideElection.ts";
 import type { ElectionLog } from "./ElectionLog.ts";
 import type { ElectionTiming } from "./electionTiming.ts";
 import type { Lease } from "./Lease.ts";
-
-/** The Lease as this process last saw it. */
-export interface ObservedLease {
-  /** Absent if the Lease does not exist. */
-  readonly lease?: Lease;
-  /** When this process first saw this record, in monotonic milliseconds. */
-  readonly since: number;
-}
 
 /**
  * The next observation. The time restarts only if the spec changed, so that an edited label does not extend a dead

@@ -2,7 +2,8 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import * as fc from "fast-check";
 import type { DialRecord, ReloadRecord } from "../../../agent/apply/CoreAttempts.ts";
-import { decideStep, type DialTarget, type Step, type StepInput } from "../../../agent/apply/decideStep.ts";
+import { decideStep, type Step, type StepInput } from "../../../agent/apply/decideStep.ts";
+import type { DialTarget } from "../../../agent/apply/TenantDials.ts";
 import { makeValidator } from "./makeValidator.ts";
 
 const now = 100_000;

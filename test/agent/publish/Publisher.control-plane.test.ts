@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { after, afterEach, before, describe, it } from "node:test";
 import { fitList } from "../../../agent/discover/plan/fitList.ts";
-import type { ConfigMap } from "../../../agent/publish/readStoredDocument.ts";
 import { PublicationRefusedError } from "../../../agent/publish/PublishingTerm.ts";
 import { renderPeers } from "../../../lib/contract/renderPeers.ts";
 import { ApiError } from "../../../lib/kube/ApiError.ts";
 import type { Lease } from "../../../lib/kube/election/Lease.ts";
+import type { ConfigMap } from "../../../lib/kube/KubeObject.ts";
 import { useControlPlane } from "../../control-plane/useControlPlane.ts";
 import { eventually, patience } from "../../lib/runtime/eventually.ts";
 import { AgentsOnServer } from "../server/AgentsOnServer.ts";

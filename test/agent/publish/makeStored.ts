@@ -1,7 +1,7 @@
-import type { ConfigMap } from "../../../agent/publish/readStoredDocument.ts";
 import { annotations } from "../../../lib/contract/names.ts";
 import type { Peer } from "../../../lib/contract/Peer.ts";
 import { hashPeers, renderPeers } from "../../../lib/contract/renderPeers.ts";
+import type { ConfigMap } from "../../../lib/kube/KubeObject.ts";
 
 /** The ConfigMap as an agent leaves it under `EPOCH.SEQUENCE`. */
 export function makeStored(peers: readonly Peer[], revision: string): ConfigMap {

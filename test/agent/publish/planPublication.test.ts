@@ -7,11 +7,12 @@ import {
   type PublicationInput,
   type PublicationPlan,
 } from "../../../agent/publish/planPublication.ts";
-import { type ConfigMap, readStoredDocument } from "../../../agent/publish/readStoredDocument.ts";
+import { readStoredDocument } from "../../../agent/publish/readStoredDocument.ts";
 import { annotations } from "../../../lib/contract/names.ts";
 import type { Peer } from "../../../lib/contract/Peer.ts";
 import { hashPeers } from "../../../lib/contract/renderPeers.ts";
 import { compareRevisions } from "../../../lib/contract/revision.ts";
+import type { ConfigMap } from "../../../lib/kube/KubeObject.ts";
 import { makePeer } from "./makePeer.ts";
 import { makeStored } from "./makeStored.ts";
 

@@ -1,10 +1,7 @@
-import type {
-  Installation,
-  WebhookConfiguration,
-  WebhookDeployment,
-  WebhookEntry,
-} from "../../../cli/cluster/Installation.ts";
+import type { Installation } from "../../../cli/cluster/Installation.ts";
+import type { WebhookEntry } from "../../../cli/cluster/observePolicies.ts";
 import { labels } from "../../../lib/contract/names.ts";
+import type { Deployment, WebhookConfiguration } from "../../../lib/kube/KubeObject.ts";
 import type { LabelSelector } from "../../../lib/kube/matchesSelector.ts";
 
 export interface InstallationChanges {
@@ -46,13 +43,13 @@ export function installation(changes: InstallationChanges = {}): Installation {
     apiVersion: "admissionregistration.k8s.io/v1",
     kind: "MutatingWebhookConfiguration",
     metadata: { name, creationTimestamp: created },
-    webhooks: [entry],
+    webhooks: [{ ...entry, admissionReviewVersions: ["v1"], sideEffects: "NoneOnDryRun" }],
   };
-  const deployment: WebhookDeployment = {
+  const deployment: Deployment = {
     apiVersion: "apps/v1",
     kind: "Deployment",
     metadata: { namespace: "stellar-system", name: "spd", labels: { "app.kubernetes.io/version": "1.2.3" } },
-    spec: { replicas: 2, template: { spec: { containers: [{ name: "webhook", env }] } } },
+    spec: { replicas: 2, selector: {}, template: { spec: { containers: [{ name: "webhook", env }] } } },
     status: { availableReplicas: available },
   };
   const release = { configuration, entry, deployment: { state: "seen", value: deployment } } as const;

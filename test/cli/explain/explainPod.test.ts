@@ -1,9 +1,10 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { explainPod } from "../../../cli/explain/explainPod.ts";
-import type { ClusterPod, PodObservation } from "../../../cli/explain/observePods.ts";
+import type { PodObservation } from "../../../cli/explain/observePods.ts";
 import { renderExplanations } from "../../../cli/explain/renderExplanation.ts";
 import { annotations, labels } from "../../../lib/contract/names.ts";
+import type { ClusterPod } from "../../../lib/kube/KubeObject.ts";
 import { readLimitRange } from "../../../webhook/inject/resources/LimitRange.ts";
 import { readResourceQuota } from "../../../webhook/inject/resources/ResourceQuota.ts";
 import { goldenCases } from "../../webhook/inject/goldenCases.ts";
@@ -28,11 +29,13 @@ function manifest(changes: Partial<PodObservation> = {}): PodObservation {
   return observation;
 }
 
+const agentStatus = { name: "peer-agent", image: "agent", imageID: "", ready: true, restartCount: 0 };
+
 const injected = livePod({
   labels: { [labels.nodeType]: "Validator", [labels.injected]: "true" },
   annotations: { [annotations.injectedVersion]: "1.2.3" },
   spec: { containers: [{ name: "stellar-core" }, { name: "peer-agent" }] },
-  status: { containerStatuses: [{ name: "peer-agent", state: { running: {} } }] },
+  status: { containerStatuses: [{ ...agentStatus, state: { running: {} } }] },
 });
 
 test("a pod that the webhook configuration's own objectSelector leaves out is told so", () => {
@@ -86,7 +89,7 @@ describe("a pod with an agent", () => {
     const waiting = { reason: "ImagePullBackOff", message: "no such image" };
     const image = {
       ...injected,
-      status: { containerStatuses: [{ name: "peer-agent", state: { waiting } }] },
+      status: { containerStatuses: [{ ...agentStatus, state: { waiting } }] },
     };
     const [finding] = explainPod(podObservation({ live: image })).findings;
     assert.equal(finding?.code, "agent-not-running");
@@ -95,7 +98,7 @@ describe("a pod with an agent", () => {
     const terminated = { reason: "Error", exitCode: 2 };
     const failed = {
       ...injected,
-      status: { containerStatuses: [{ name: "peer-agent", state: { terminated } }] },
+      status: { containerStatuses: [{ ...agentStatus, state: { terminated } }] },
     };
     const [failure] = explainPod(podObservation({ live: failed })).findings;
     assert.match(failure?.detail ?? "", /exit code 2/);

@@ -1,8 +1,8 @@
 import type { Installation } from "../../../cli/cluster/Installation.ts";
 import type { Observed } from "../../../cli/cluster/observe.ts";
-import type { ClusterPod, PodObservation } from "../../../cli/explain/observePods.ts";
+import type { PodObservation } from "../../../cli/explain/observePods.ts";
 import { labels } from "../../../lib/contract/names.ts";
-import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
+import type { ClusterPod, KubeObject } from "../../../lib/kube/KubeObject.ts";
 import { installation } from "../cluster/installation.ts";
 
 const enabled = { [labels.injection]: "enabled" };

@@ -5,11 +5,11 @@ import { parse } from "yaml";
 import type { ClusterApi } from "../../../cli/cluster/openCluster.ts";
 import { assessStatus } from "../../../cli/status/assessStatus.ts";
 import { type AgentAnswer, observeAgents } from "../../../cli/status/observeAgents.ts";
-import type { StatusPod } from "../../../cli/status/observeStatus.ts";
 import { readAgentReport } from "../../../cli/status/readAgentReport.ts";
 import { renderStatus } from "../../../cli/status/renderStatus.ts";
 import type { Quorum } from "../../../lib/contract/Quorum.ts";
 import { ApiError } from "../../../lib/kube/ApiError.ts";
+import type { ClusterPod } from "../../../lib/kube/KubeObject.ts";
 import { agentAnswer, besideAnotherRelease, podObject, statusObservation } from "./statusObservation.ts";
 
 const { signal } = new AbortController();
@@ -27,9 +27,9 @@ function quorum(agree: number, failAt: number): Quorum {
 }
 
 /** As the webhook makes it of the pod in that golden directory. */
-function injectedPod(name: string, golden: string): StatusPod {
+function injectedPod(name: string, golden: string): ClusterPod {
   const file = new URL(`../../webhook/inject/golden/${golden}/patched.yaml`, import.meta.url);
-  const { spec } = parse(readFileSync(file, "utf8")) as Required<Pick<StatusPod, "spec">>;
+  const { spec } = parse(readFileSync(file, "utf8")) as Required<Pick<ClusterPod, "spec">>;
   return { ...podObject(name, true), spec };
 }
 

@@ -3,8 +3,9 @@ import { describe, test } from "node:test";
 import { planFleet } from "../../../cli/report/planFleet.ts";
 import { assessStatus } from "../../../cli/status/assessStatus.ts";
 import { renderStatus } from "../../../cli/status/renderStatus.ts";
-import type { StatusObservation, StatusPod } from "../../../cli/status/observeStatus.ts";
+import type { StatusObservation } from "../../../cli/status/observeStatus.ts";
 import { labels } from "../../../lib/contract/names.ts";
+import type { ClusterPod } from "../../../lib/kube/KubeObject.ts";
 import { parseInjectionSettings } from "../../../webhook/inject/injectionSettings.ts";
 import { installation } from "../cluster/installation.ts";
 import {
@@ -176,7 +177,7 @@ describe("namespaces", () => {
   });
 
   test("with pods that have ended or that the webhook does not see: these get no agent", () => {
-    const labeled = (name: string, tier: string): StatusPod => {
+    const labeled = (name: string, tier: string): ClusterPod => {
       const { metadata, ...pod } = podObject(name, false);
       return { ...pod, metadata: { ...metadata, labels: { ...metadata.labels, tier } } };
     };

@@ -1,9 +1,9 @@
 import type { AgentAnswer } from "../../../cli/status/observeAgents.ts";
-import type { PeersConfigMap, StatusObservation } from "../../../cli/status/observeStatus.ts";
+import type { StatusObservation } from "../../../cli/status/observeStatus.ts";
 import type { AgentReport } from "../../../cli/status/readAgentReport.ts";
 import { annotations, labels } from "../../../lib/contract/names.ts";
 import { hashPeers } from "../../../lib/contract/renderPeers.ts";
-import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
+import type { ConfigMap, KubeObject } from "../../../lib/kube/KubeObject.ts";
 import { parseInjectionSettings } from "../../../webhook/inject/injectionSettings.ts";
 import { installation } from "../cluster/installation.ts";
 
@@ -23,7 +23,7 @@ const peers = [
 const peersJson = JSON.stringify(peers);
 
 /** The list with two validators, or a copy of it. */
-export function peersConfigMap(namespace: string, revision = "3.7"): PeersConfigMap {
+export function peersConfigMap(namespace: string, revision = "3.7"): ConfigMap {
   return {
     apiVersion: "v1",
     kind: "ConfigMap",

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import type { ConfigMap } from "../../../webhook/provision/plan/ProvisionObservation.ts";
+import type { ConfigMap } from "../../../lib/kube/KubeObject.ts";
 import { ListMemory } from "../../../webhook/provision/ListMemory.ts";
 import { makePeer } from "../../agent/publish/makePeer.ts";
 import { makeStored } from "../../agent/publish/makeStored.ts";

@@ -4,13 +4,8 @@ import { isDeepStrictEqual } from "node:util";
 import { labels } from "../../../lib/contract/names.ts";
 import { ApiError } from "../../../lib/kube/ApiError.ts";
 import { HttpKubeApi } from "../../../lib/kube/http/HttpKubeApi.ts";
-import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
+import type { ConfigMap, KubeObject, RoleBinding, Service } from "../../../lib/kube/KubeObject.ts";
 import { systemClock } from "../../../lib/runtime/Clock.ts";
-import type {
-  ConfigMap,
-  RoleBinding,
-  Service,
-} from "../../../webhook/provision/plan/ProvisionObservation.ts";
 import { ProvisionWriter } from "../../../webhook/provision/write/ProvisionWriter.ts";
 import { useControlPlane } from "../../control-plane/useControlPlane.ts";
 import { eventually, patience } from "../../lib/runtime/eventually.ts";

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { labels } from "../../../lib/contract/names.ts";
+import type { ConfigMap } from "../../../lib/kube/KubeObject.ts";
 import { ownLabels } from "../../../webhook/provision/plan/ProvisionAction.ts";
-import type { ConfigMap } from "../../../webhook/provision/plan/ProvisionObservation.ts";
 import { makePeer } from "../../agent/publish/makePeer.ts";
 import { makeStored } from "../../agent/publish/makeStored.ts";
 import { type ApiCall, InterceptedApi, type MakeCall } from "../../lab/InterceptedApi.ts";

@@ -1,5 +1,5 @@
 import { annotations, labels } from "../../../lib/contract/names.ts";
-import type { ValidatorPod } from "../../../webhook/survey/surveyPods.ts";
+import type { ClusterPod } from "../../../lib/kube/KubeObject.ts";
 
 export interface PodTraits {
   readonly namespace?: string;
@@ -18,7 +18,7 @@ export interface PodTraits {
 }
 
 /** A validator's pod as the API shows it. */
-export function makePod(name: string, traits: PodTraits = {}): ValidatorPod {
+export function makePod(name: string, traits: PodTraits = {}): ClusterPod {
   const { namespace = "a", agent, ready = true, phase = "Running", going = false, orphan = false } = traits;
   const { probed = true, restartPolicy } = traits;
   const core = { name: "core", ...(probed && { readinessProbe: { tcpSocket: { port: 11_625 } } }) };

@@ -3,16 +3,13 @@ import { describe, it } from "node:test";
 import * as fc from "fast-check";
 import { annotations } from "../../../lib/contract/names.ts";
 import type { Lease } from "../../../lib/kube/election/Lease.ts";
-import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
+import type { ConfigMap, KubeObject } from "../../../lib/kube/KubeObject.ts";
 import { ListMemory } from "../../../webhook/provision/ListMemory.ts";
 import { epochLimits, readEpochs } from "../../../webhook/provision/plan/epochs.ts";
 import { planLease } from "../../../webhook/provision/plan/planLease.ts";
 import { planOriginal } from "../../../webhook/provision/plan/planOriginal.ts";
 import type { ProvisionAction } from "../../../webhook/provision/plan/ProvisionAction.ts";
-import type {
-  ConfigMap,
-  ProvisionObservation,
-} from "../../../webhook/provision/plan/ProvisionObservation.ts";
+import type { ProvisionObservation } from "../../../webhook/provision/plan/ProvisionObservation.ts";
 import { makePeer } from "../../agent/publish/makePeer.ts";
 import { makeStored } from "../../agent/publish/makeStored.ts";
 import { emptyCluster, provisionSettings as settings } from "./emptyCluster.ts";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import * as fc from "fast-check";
 import { labels } from "../../../lib/contract/names.ts";
-import type { ValidatorPod } from "../../../webhook/survey/surveyPods.ts";
+import type { ClusterPod } from "../../../lib/kube/KubeObject.ts";
 import {
   describeEviction,
   type Eviction,
@@ -15,8 +15,8 @@ import { makePod, type PodTraits } from "../provision/makePod.ts";
 const network = (name: string) => ({ labels: { [labels.network]: name } });
 
 function plan(
-  missing: readonly ValidatorPod[],
-  others: readonly ValidatorPod[] = [],
+  missing: readonly ClusterPod[],
+  others: readonly ClusterPod[] = [],
   evicted?: Eviction,
   refused: readonly string[] = [],
 ): RemediationPlan {
@@ -95,7 +95,7 @@ describe("remediation", () => {
 
   it("learns nothing of Core from the readiness probe of a mesh's proxy", () => {
     const pod = makePod("v1", { probed: false });
-    const beside = (name: string): ValidatorPod => ({
+    const beside = (name: string): ClusterPod => ({
       ...pod,
       spec: { containers: [{ name: "core" }, { name, readinessProbe: { tcpSocket: { port: 1 } } }] },
     });
@@ -121,9 +121,9 @@ describe("remediation", () => {
     const namespaces = new Map([["a", {}]]);
     const survey = { missing: [], outdated: [] };
     const evicted = describeEviction(first, { namespaces, injected: [], bare: [first, second] });
-    const seeing = (...injected: ValidatorPod[]) =>
+    const seeing = (...injected: ClusterPod[]) =>
       forgetReplaced(evicted, survey, { namespaces, injected, bare: [] });
-    const back = (traits: PodTraits): ValidatorPod => {
+    const back = (traits: PodTraits): ClusterPod => {
       const pod = makePod("v0", traits);
       return { ...pod, metadata: { ...pod.metadata, uid: "another" } };
     };
@@ -149,7 +149,7 @@ describe("remediation", () => {
 
   it("knows the evicted pod's replacement though its Deployment has been restarted", () => {
     const namespaces = new Map([["a", {}]]);
-    const make = (deployment: string, hash: string, traits: PodTraits = {}): ValidatorPod => {
+    const make = (deployment: string, hash: string, traits: PodTraits = {}): ClusterPod => {
       const name = `${deployment}-${hash}`;
       const owner = { apiVersion: "apps/v1", kind: "ReplicaSet", name, uid: name, controller: true };
       const made = makePod(`${name}-x7k2p`, { ...traits, labels: { "pod-template-hash": hash } });
@@ -157,7 +157,7 @@ describe("remediation", () => {
     };
     const first = make("core", "5d4f8c7b9");
     const evicted = describeEviction(first, { namespaces, injected: [], bare: [first] });
-    const seeing = (pod: ValidatorPod): Eviction | undefined =>
+    const seeing = (pod: ClusterPod): Eviction | undefined =>
       forgetReplaced(evicted, { missing: [], outdated: [] }, { namespaces, injected: [pod], bare: [] });
     assert.equal(seeing(make("core", "6c9b7d5f4", { agent: "1" })), undefined);
     assert.equal(seeing(make("core-two", "6c9b7d5f4", { agent: "1" })), evicted);

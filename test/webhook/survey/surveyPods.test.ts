@@ -1,13 +1,14 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { annotations, labels } from "../../../lib/contract/names.ts";
+import type { ClusterPod } from "../../../lib/kube/KubeObject.ts";
 import { parseInjectionSettings } from "../../../webhook/inject/injectionSettings.ts";
 import { planInjection } from "../../../webhook/inject/planInjection.ts";
 import type { NamespaceLimits } from "../../../webhook/inject/resources/findObstacles.ts";
 import { readLimitRange } from "../../../webhook/inject/resources/LimitRange.ts";
 import { readResourceQuota } from "../../../webhook/inject/resources/ResourceQuota.ts";
 import { planPolicyInjection } from "../../../webhook/policy/planPolicyInjection.ts";
-import { surveyPods, type ValidatorPod } from "../../../webhook/survey/surveyPods.ts";
+import { surveyPods } from "../../../webhook/survey/surveyPods.ts";
 import { makePod } from "../provision/makePod.ts";
 
 const { settings } = parseInjectionSettings({ AGENT_IMAGE: "agent:2" }, "2.0.0");
@@ -15,8 +16,8 @@ const { settings } = parseInjectionSettings({ AGENT_IMAGE: "agent:2" }, "2.0.0")
 const namespaces = new Map([["a", { [labels.injection]: "enabled" }]]);
 
 function survey(
-  bare: readonly ValidatorPod[],
-  injected: readonly ValidatorPod[] = [],
+  bare: readonly ClusterPod[],
+  injected: readonly ClusterPod[] = [],
   limits: NamespaceLimits = { ranges: [], quotas: [] },
   plan = planInjection,
 ): Record<string, string[]> {
@@ -24,7 +25,7 @@ function survey(
     { namespaces, bare, injected },
     { settings, serverMinor: 37, limits: () => limits, plan },
   );
-  const names = (pods: readonly ValidatorPod[]) => pods.map(({ metadata }) => metadata.name ?? "");
+  const names = (pods: readonly ClusterPod[]) => pods.map(({ metadata }) => metadata.name ?? "");
   return { missing: names(missing), outdated: names(outdated) };
 }
 

@@ -1,11 +1,10 @@
 import assert from "node:assert/strict";
 import { after, before, beforeEach, describe, it } from "node:test";
 import { HttpKubeApi } from "../../../lib/kube/http/HttpKubeApi.ts";
-import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
+import type { KubeObject, Secret, WebhookConfiguration } from "../../../lib/kube/KubeObject.ts";
 import { systemClock } from "../../../lib/runtime/Clock.ts";
-import { authoritySecret, type Secret } from "../../../webhook/tls/authoritySecret.ts";
+import { authoritySecret } from "../../../webhook/tls/authoritySecret.ts";
 import { issueAuthority } from "../../../webhook/tls/CertificateAuthority.ts";
-import type { WebhookConfiguration } from "../../../webhook/tls/CaBundles.ts";
 import { useControlPlane } from "../../control-plane/useControlPlane.ts";
 import { eventually, patience } from "../../lib/runtime/eventually.ts";
 import { handshake } from "./handshake.ts";

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { afterEach, beforeEach, describe, it } from "node:test";
 import { ApiError } from "../../../lib/kube/ApiError.ts";
-import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
+import type { KubeObject, Secret } from "../../../lib/kube/KubeObject.ts";
 import type { Clock } from "../../../lib/runtime/Clock.ts";
-import { authoritySecret, readAuthority, type Secret } from "../../../webhook/tls/authoritySecret.ts";
+import { authoritySecret, readAuthority } from "../../../webhook/tls/authoritySecret.ts";
 import { readCaBundles } from "../../../webhook/tls/CaBundles.ts";
 import { type CertificateAuthority, issueAuthority } from "../../../webhook/tls/CertificateAuthority.ts";
 import { TroubledApi } from "../../lab/TroubledApi.ts";

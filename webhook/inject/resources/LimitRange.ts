@@ -1,3 +1,4 @@
+import type { Fields } from "../../../lib/contract/readFields.ts";
 import { type Amounts, readAmounts } from "./Amounts.ts";
 
 export interface LimitRangeItem {
@@ -17,8 +18,6 @@ export interface LimitRange {
   readonly name: string;
   readonly items: readonly LimitRangeItem[];
 }
-
-type Fields = Readonly<Record<string, unknown>>;
 
 /** Adds the API server's defaults (1.37, core/v1 SetDefaults_LimitRangeItem), which manifests lack. */
 function readItem(item: Fields): LimitRangeItem {

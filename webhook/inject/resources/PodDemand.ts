@@ -1,8 +1,6 @@
-import { type Pod, type PodResources, readPod } from "../Pod.ts";
+import type { Pod, PodResources } from "../Pod.ts";
 import { addAmounts, type Amounts, readAmounts } from "./Amounts.ts";
-import type { NamespaceLimits } from "./findObstacles.ts";
 import type { LimitRange } from "./LimitRange.ts";
-import { countedBy } from "./ResourceQuota.ts";
 
 /** The first minor version of Kubernetes with pod-level resources by default (KEP-2837). */
 const first = 34;
@@ -202,21 +200,4 @@ export function qosOfDemand({ containers, own }: PodDemand): QosClass {
       if (found !== quality) return "Burstable";
     }
   return quality ?? "BestEffort";
-}
-
-/**
- * Subtracts an existing pod from the usage of its namespace's quotas, to plan for its replacement.
- */
-export function withoutUsage(limits: NamespaceLimits, object: unknown, minor: number): NamespaceLimits {
-  const pod = readPod(object);
-  if (!pod) return limits;
-  const usage = totalDemand(podDemand(pod, [], minor), true);
-  const quotas = limits.quotas.map((quota) => {
-    const used = Object.entries(quota.used).map(([name, amount]) => {
-      const [side, resource] = countedBy(name) ?? ["requests", name];
-      return [name, Math.max(0, amount - (usage[side][resource] ?? 0))] as const;
-    });
-    return { ...quota, used: Object.fromEntries(used) };
-  });
-  return { ...limits, quotas };
 }

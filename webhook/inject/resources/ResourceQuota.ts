@@ -1,3 +1,4 @@
+import { type Fields, readFields } from "../../../lib/contract/readFields.ts";
 import { type Amounts, readAmount } from "./Amounts.ts";
 
 export interface QuotaScope {
@@ -16,12 +17,6 @@ export interface ResourceQuota {
   readonly scopes: readonly QuotaScope[];
 }
 
-type Fields = Readonly<Record<string, unknown>>;
-
-function fieldsOf(value: unknown): Fields {
-  return typeof value === "object" && value !== null ? (value as Fields) : {};
-}
-
 function listOf(value: unknown): readonly unknown[] {
   return Array.isArray(value) ? (value as unknown[]) : [];
 }
@@ -34,7 +29,7 @@ export function countedBy(name: string): readonly ["requests" | "limits", string
 }
 
 function readHard(value: unknown): Amounts {
-  const entries = Object.entries(fieldsOf(value)).flatMap(([name, quantity]) => {
+  const entries = Object.entries(readFields(value)).flatMap(([name, quantity]) => {
     const counted = countedBy(name);
     return counted ? [[name, readAmount(counted[1], quantity)] as const] : [];
   });
@@ -47,8 +42,8 @@ function readScopes(spec: Fields): readonly QuotaScope[] {
     operator: "Exists",
     values: [],
   }));
-  const selected = listOf(fieldsOf(spec["scopeSelector"])["matchExpressions"]).map((expression) => {
-    const { scopeName, operator, values } = fieldsOf(expression);
+  const selected = listOf(readFields(spec["scopeSelector"])["matchExpressions"]).map((expression) => {
+    const { scopeName, operator, values } = readFields(expression);
     return { name: String(scopeName), operator: String(operator), values: listOf(values).map(String) };
   });
   return [...plain, ...selected];
@@ -60,12 +55,12 @@ function readScopes(spec: Fields): readonly QuotaScope[] {
  */
 export function readResourceQuota(object: unknown): ResourceQuota {
   const { metadata, spec, status } = object as Fields;
-  const { hard, used } = fieldsOf(status);
-  const { name } = fieldsOf(metadata);
+  const { hard, used } = readFields(status);
+  const { name } = readFields(metadata);
   return {
     name: typeof name === "string" ? name : "",
-    hard: readHard(hard ?? fieldsOf(spec)["hard"]),
+    hard: readHard(hard ?? readFields(spec)["hard"]),
     used: readHard(used),
-    scopes: readScopes(fieldsOf(spec)),
+    scopes: readScopes(readFields(spec)),
   };
 }

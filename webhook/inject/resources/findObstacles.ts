@@ -1,6 +1,7 @@
+import { readPod } from "../Pod.ts";
 import { type Amounts, formatAmount } from "./Amounts.ts";
 import type { LimitRange, LimitRangeItem } from "./LimitRange.ts";
-import { type PodDemand, qosOfDemand, type ResourceDemand, totalDemand } from "./PodDemand.ts";
+import { type PodDemand, podDemand, qosOfDemand, type ResourceDemand, totalDemand } from "./PodDemand.ts";
 import { countedBy, type QuotaScope, type ResourceQuota } from "./ResourceQuota.ts";
 
 /** A namespace's rules for the resources of new pods. */
@@ -133,4 +134,21 @@ export function* findObstacles(
   yield* ownObstacles(demand);
   yield* rangeObstacles(demand, limits.ranges);
   yield* quotaObstacles(demand, limits.quotas, subject);
+}
+
+/**
+ * Subtracts an existing pod from the usage of its namespace's quotas, to plan for its replacement.
+ */
+export function withoutUsage(limits: NamespaceLimits, object: unknown, minor: number): NamespaceLimits {
+  const pod = readPod(object);
+  if (!pod) return limits;
+  const usage = totalDemand(podDemand(pod, [], minor), true);
+  const quotas = limits.quotas.map((quota) => {
+    const used = Object.entries(quota.used).map(([name, amount]) => {
+      const [side, resource] = countedBy(name) ?? ["requests", name];
+      return [name, Math.max(0, amount - (usage[side][resource] ?? 0))] as const;
+    });
+    return { ...quota, used: Object.fromEntries(used) };
+  });
+  return { ...limits, quotas };
 }

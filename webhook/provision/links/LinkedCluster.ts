@@ -1,16 +1,16 @@
 import { names } from "../../../lib/contract/names.ts";
 import type { KubeApi } from "../../../lib/kube/KubeApi.ts";
 import type { KubeConnection } from "../../../lib/kube/KubeConnection.ts";
+import type { ConfigMap, Secret } from "../../../lib/kube/KubeObject.ts";
 import { Reflector } from "../../../lib/kube/reflector/Reflector.ts";
 import type { Clock } from "../../../lib/runtime/Clock.ts";
 import { NestedAbort } from "../../../lib/runtime/NestedAbort.ts";
 import { Notifier } from "../../../lib/runtime/Notifier.ts";
 import type { Random } from "../../../lib/runtime/Random.ts";
 import { runTasks } from "../../../lib/runtime/runTasks.ts";
-import type { ConfigMap } from "../plan/ProvisionObservation.ts";
 import { explainFailure, type LinkTrouble, troubleOf } from "./explainFailure.ts";
 import { type LinkedList, readLinkedList } from "./readLinkedList.ts";
-import { type Link, readLink, type Secret } from "./readLink.ts";
+import { type Link, readLink } from "./readLink.ts";
 
 export interface LinkedClusterOptions {
   readonly name: string;

@@ -1,11 +1,9 @@
-import type { V1Secret } from "@kubernetes/client-node";
 import { load } from "js-yaml";
 import { names } from "../../../lib/contract/names.ts";
+import { type Fields, readFields } from "../../../lib/contract/readFields.ts";
 import type { KubeConnection } from "../../../lib/kube/KubeConnection.ts";
-import type { KubeObject, Wire } from "../../../lib/kube/KubeObject.ts";
+import type { Secret } from "../../../lib/kube/KubeObject.ts";
 import { type LinkTrouble, troubleOf } from "./explainFailure.ts";
-
-export type Secret = KubeObject & Wire<V1Secret>;
 
 /** The way to another cluster's list, as `kubectl stellar-peers link` prints it. */
 export interface Link {
@@ -18,16 +16,10 @@ export interface Link {
   readonly expiresAt: number | undefined;
 }
 
-type Fields = Readonly<Record<string, unknown>>;
-
-function fieldsOf(value: unknown): Fields {
-  return typeof value === "object" && value !== null ? (value as Fields) : {};
-}
-
 /** The entry of this name in a list of the kubeconfig. */
 function findEntry(list: unknown, name: unknown, field: string): Fields {
-  const entries = Array.isArray(list) ? list.map(fieldsOf) : [];
-  return fieldsOf(entries.find((entry) => entry["name"] === name)?.[field]);
+  const entries = Array.isArray(list) ? list.map(readFields) : [];
+  return readFields(entries.find((entry) => entry["name"] === name)?.[field]);
 }
 
 /**
@@ -40,7 +32,7 @@ const allowed = new Set(["server", "certificate-authority-data", "tls-server-nam
 function readExpiry(token: string): number | undefined {
   try {
     const claims = Buffer.from(token.split(".")[1] ?? "", "base64url").toString("utf8");
-    const { exp } = fieldsOf(JSON.parse(claims));
+    const { exp } = readFields(JSON.parse(claims));
     return typeof exp === "number" ? exp * 1_000 : undefined;
   } catch {
     return undefined;
@@ -60,7 +52,7 @@ function connect(cluster: Fields, token: string, server: URL): KubeConnection {
 }
 
 function readKubeconfig(text: string): Pick<Link, "connection" | "expiresAt"> & { namespace: string } {
-  const config = fieldsOf(load(text));
+  const config = readFields(load(text));
   const context = findEntry(config["contexts"], config["current-context"], "context");
   const cluster = findEntry(config["clusters"], context["cluster"], "cluster");
   const user = findEntry(config["users"], context["user"], "user");

@@ -2,9 +2,9 @@ import { addressFault } from "../../../lib/contract/ipv4.ts";
 import { parsePeerDocument } from "../../../lib/contract/parsePeerDocument.ts";
 import type { Peer } from "../../../lib/contract/Peer.ts";
 import { readRecord } from "../../../lib/contract/readFields.ts";
+import type { ConfigMap } from "../../../lib/kube/KubeObject.ts";
 import { hashMatches } from "../plan/listIntegrity.ts";
 import { networkLabel } from "../plan/planMirrors.ts";
-import type { ConfigMap } from "../plan/ProvisionObservation.ts";
 import { type LinkTrouble, troubleOf } from "./explainFailure.ts";
 
 /** The list of a linked cluster. */

@@ -1,7 +1,6 @@
 import { labels, names } from "../../../lib/contract/names.ts";
 import type { ApiError } from "../../../lib/kube/ApiError.ts";
-import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
-import type { ConfigMap } from "./ProvisionObservation.ts";
+import type { ConfigMap, KubeObject } from "../../../lib/kube/KubeObject.ts";
 
 /** The labels on objects of the provisioner for this peers' namespace. */
 export function ownLabels(peersNamespace: string): Readonly<Record<string, string>> {

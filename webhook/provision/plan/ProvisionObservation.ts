@@ -1,28 +1,20 @@
-import type {
-  RbacV1Subject,
-  V1ConfigMap,
-  V1NetworkPolicy,
-  V1RoleBinding,
-  V1Service,
-} from "@kubernetes/client-node";
+import type { RbacV1Subject } from "@kubernetes/client-node";
 import type { Peer } from "../../../lib/contract/Peer.ts";
 import type { Lease } from "../../../lib/kube/election/Lease.ts";
-import type { KubeObject, Wire } from "../../../lib/kube/KubeObject.ts";
+import type {
+  ClusterPod,
+  ConfigMap,
+  EndpointSlice,
+  KubeObject,
+  NetworkPolicy,
+  RoleBinding,
+  Service,
+  Wire,
+} from "../../../lib/kube/KubeObject.ts";
 import { hasCompleted } from "../../inject/Pod.ts";
-import type { ValidatorPod } from "../../survey/surveyPods.ts";
 import type { ListCopy } from "./ListCopy.ts";
-import type { EndpointSlice } from "./planMirrors.ts";
-
-export type ConfigMap = KubeObject & Wire<V1ConfigMap>;
 
 export type Subject = Wire<RbacV1Subject>;
-
-/** A RoleBinding or a ClusterRoleBinding. */
-export type RoleBinding = KubeObject & Wire<V1RoleBinding>;
-
-export type NetworkPolicy = KubeObject & Wire<V1NetworkPolicy>;
-
-export type Service = KubeObject & Wire<V1Service>;
 
 /** The service account that an injected pod runs as. */
 export interface ServiceAccount {
@@ -31,7 +23,7 @@ export interface ServiceAccount {
 }
 
 /** The pod's service account; none if the pod has completed. */
-export function readServiceAccount(pod: ValidatorPod): readonly ServiceAccount[] {
+export function readServiceAccount(pod: ClusterPod): readonly ServiceAccount[] {
   const { metadata, spec } = pod;
   if (hasCompleted(pod) || metadata.namespace === undefined) return [];
   return [{ namespace: metadata.namespace, name: spec?.serviceAccountName ?? "default" }];
@@ -82,9 +74,9 @@ export interface ProvisionObservation {
   readonly remembered: ConfigMap | undefined;
   readonly lease: Lease | undefined;
   /** Pods with an agent, in all namespaces. */
-  readonly injected: readonly ValidatorPod[];
+  readonly injected: readonly ClusterPod[];
   /** Validators' pods without one, as far as they are known. */
-  readonly bare: readonly ValidatorPod[];
+  readonly bare: readonly ClusterPod[];
   /** All of them if `apiPorts` is set, otherwise none. */
   readonly networkPolicies: readonly NetworkPolicy[];
   /** The provisioner's own; see planServices. */

@@ -1,8 +1,8 @@
+import type { RoleBinding } from "../../../lib/kube/KubeObject.ts";
 import { type ProvisionAction, ownLabels } from "./ProvisionAction.ts";
 import type {
   ProvisionObservation,
   ProvisionSettings,
-  RoleBinding,
   ServiceAccount,
   Subject,
 } from "./ProvisionObservation.ts";

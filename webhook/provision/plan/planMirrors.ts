@@ -1,13 +1,10 @@
-import type { V1EndpointSlice } from "@kubernetes/client-node";
 import { createHash } from "node:crypto";
 import { labels, names } from "../../../lib/contract/names.ts";
 import { networkOf, publicNetwork } from "../../../lib/contract/networks.ts";
 import type { Peer } from "../../../lib/contract/Peer.ts";
-import type { KubeObject, Wire } from "../../../lib/kube/KubeObject.ts";
+import type { EndpointSlice } from "../../../lib/kube/KubeObject.ts";
 import { type ProvisionAction, ownLabels } from "./ProvisionAction.ts";
 import type { LinkObservation, LinksObservation, ProvisionSettings } from "./ProvisionObservation.ts";
-
-export type EndpointSlice = KubeObject & Wire<V1EndpointSlice>;
 
 /**
  * The label value for a validator's network; undefined if it has none. A private network is named by its passphrase if

@@ -1,11 +1,10 @@
 import { names } from "../../../lib/contract/names.ts";
 import { compareText } from "../../../lib/contract/Peer.ts";
-import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
+import type { ClusterPod, KubeObject, NetworkPolicy } from "../../../lib/kube/KubeObject.ts";
 import type { LabelSelector } from "../../../lib/kube/matchesSelector.ts";
 import { hasCompleted } from "../../inject/Pod.ts";
-import type { ValidatorPod } from "../../survey/surveyPods.ts";
 import { type ProvisionAction, isOwn, ownLabels, planObject } from "./ProvisionAction.ts";
-import type { NetworkPolicy, ProvisionObservation, ProvisionSettings } from "./ProvisionObservation.ts";
+import type { ProvisionObservation, ProvisionSettings } from "./ProvisionObservation.ts";
 import { findLimiting, selectLimited } from "./selectLimited.ts";
 
 function limitsEgress({ spec }: NetworkPolicy): boolean {
@@ -23,7 +22,7 @@ const mostOwners = 50;
  * a pod may only be restarting.
  */
 function ownersOf(
-  pods: readonly ValidatorPod[],
+  pods: readonly ClusterPod[],
   policies: readonly NetworkPolicy[],
   present: NetworkPolicy | undefined,
 ): Owners {

@@ -1,7 +1,8 @@
 import { labels, names } from "../../../lib/contract/names.ts";
+import type { Service } from "../../../lib/kube/KubeObject.ts";
 import { matchesSelector } from "../../../lib/kube/matchesSelector.ts";
 import { type ProvisionAction, ownLabels, planObject } from "./ProvisionAction.ts";
-import type { ProvisionObservation, ProvisionSettings, Service } from "./ProvisionObservation.ts";
+import type { ProvisionObservation, ProvisionSettings } from "./ProvisionObservation.ts";
 
 /** The operator's labels on the pods of validators (Stellar-K8s 7397825, resources.rs, standard_labels). */
 const validators = { [labels.managedBy]: "stellar-operator", [labels.nodeType]: "Validator" };

@@ -1,7 +1,6 @@
 import { labels } from "../../../lib/contract/names.ts";
+import type { ClusterPod, NetworkPolicy } from "../../../lib/kube/KubeObject.ts";
 import { type LabelSelector, matchesSelector } from "../../../lib/kube/matchesSelector.ts";
-import type { ValidatorPod } from "../../survey/surveyPods.ts";
-import type { NetworkPolicy } from "./ProvisionObservation.ts";
 
 /**
  * Names a pod's installation (Kubernetes, "Recommended Labels"); the operator gives each validator its own. Cilium
@@ -9,7 +8,7 @@ import type { NetworkPolicy } from "./ProvisionObservation.ts";
  */
 const instanceLabel = "app.kubernetes.io/instance";
 
-function instanceOf({ metadata }: ValidatorPod): string | undefined {
+function instanceOf({ metadata }: ClusterPod): string | undefined {
   return metadata.labels?.[instanceLabel];
 }
 
@@ -57,7 +56,7 @@ function comparable(policies: readonly NetworkPolicy[], pods: number): readonly 
 
 /** Those of the policies that select any of these pods. */
 export function findLimiting(
-  pods: readonly ValidatorPod[],
+  pods: readonly ClusterPod[],
   policies: readonly NetworkPolicy[],
 ): readonly NetworkPolicy[] {
   return comparable(policies, pods.length).filter(({ spec }) =>
@@ -72,7 +71,7 @@ export function findLimiting(
  * restarts.
  */
 export function selectLimited(
-  pods: readonly ValidatorPod[],
+  pods: readonly ClusterPod[],
   policies: readonly NetworkPolicy[],
   present: LabelSelector | undefined,
 ): LabelSelector | undefined {

@@ -1,11 +1,9 @@
 import { annotations, labels, names } from "../../../lib/contract/names.ts";
 import { ApiError } from "../../../lib/kube/ApiError.ts";
 import type { KubeApi, ObjectReference } from "../../../lib/kube/KubeApi.ts";
-import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
+import type { ConfigMap, EndpointSlice, KubeObject, RoleBinding } from "../../../lib/kube/KubeObject.ts";
 import { isUnwritten } from "../plan/listIntegrity.ts";
-import type { EndpointSlice } from "../plan/planMirrors.ts";
 import { type ProvisionAction, type ProvisionOutcome, isOwn, planRelease } from "../plan/ProvisionAction.ts";
-import type { ConfigMap, RoleBinding } from "../plan/ProvisionObservation.ts";
 
 /**
  * Recognizes objects of deleted installations. An installation exists as long as its namespace has a webhook pod, in

@@ -1,7 +1,7 @@
 import { hash } from "node:crypto";
+import type { ConfigMap, RoleBinding } from "../../../lib/kube/KubeObject.ts";
 import { copiedAnnotations } from "../plan/listIntegrity.ts";
 import { placeOf, type ProvisionAction } from "../plan/ProvisionAction.ts";
-import type { ConfigMap, RoleBinding } from "../plan/ProvisionObservation.ts";
 
 /** A token bucket for each object: this many repairs at once, then one every `interval` milliseconds. */
 const burst = 5;

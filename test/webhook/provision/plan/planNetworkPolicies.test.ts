@@ -1,11 +1,10 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { labels } from "../../../../lib/contract/names.ts";
+import type { ClusterPod, NetworkPolicy } from "../../../../lib/kube/KubeObject.ts";
 import { matchesSelector } from "../../../../lib/kube/matchesSelector.ts";
 import { planNetworkPolicies } from "../../../../webhook/provision/plan/planNetworkPolicies.ts";
 import { ownLabels } from "../../../../webhook/provision/plan/ProvisionAction.ts";
-import type { NetworkPolicy } from "../../../../webhook/provision/plan/ProvisionObservation.ts";
-import type { ValidatorPod } from "../../../../webhook/survey/surveyPods.ts";
 import { emptyCluster, provisionSettings } from "../emptyCluster.ts";
 import { makePod } from "../makePod.ts";
 
@@ -24,7 +23,7 @@ function policy(spec: NonNullable<NetworkPolicy["spec"]>, namespace = "a"): Netw
 const closed = policy({ podSelector: {}, policyTypes: ["Egress"] });
 
 function plan(
-  injected: readonly ValidatorPod[],
+  injected: readonly ClusterPod[],
   networkPolicies: readonly NetworkPolicy[],
   { namespaces = ["a"], apiPorts = [443, 6443] } = {},
 ): readonly { readonly verb: string; readonly object: NetworkPolicy }[] {
@@ -80,13 +79,13 @@ describe("the network policy for agents", () => {
     const instance = "app.kubernetes.io/instance";
     const [alpha, beta, free] = ["alpha", "beta", "free"].map((name) =>
       makePod(`${name}-0`, { agent: "1", labels: { [instance]: name } }),
-    ) as [ValidatorPod, ValidatorPod, ValidatorPod];
+    ) as [ClusterPod, ClusterPod, ClusterPod];
     const limits = ["alpha", "beta"].map((name) =>
       policy({ podSelector: { matchLabels: { [instance]: name } }, policyTypes: ["Egress"] }),
     );
     const namesOf = (made: NetworkPolicy | undefined): readonly string[] =>
       made?.spec?.podSelector?.matchExpressions?.[0]?.values ?? [];
-    const selects = (pods: readonly ValidatorPod[]): readonly boolean[] => {
+    const selects = (pods: readonly ClusterPod[]): readonly boolean[] => {
       const [action] = plan(pods, limits);
       return [alpha, beta, free].map(
         ({ metadata }) =>

@@ -1,16 +1,12 @@
 import * as fc from "fast-check";
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import type { KubeObject } from "../../../../lib/kube/KubeObject.ts";
+import type { ConfigMap, KubeObject, RoleBinding } from "../../../../lib/kube/KubeObject.ts";
 import { planBindings } from "../../../../webhook/provision/plan/planBindings.ts";
 import { planCopies } from "../../../../webhook/provision/plan/planCopies.ts";
 import { planProvision } from "../../../../webhook/provision/plan/planProvision.ts";
 import { type ProvisionAction, isOwn } from "../../../../webhook/provision/plan/ProvisionAction.ts";
-import type {
-  ConfigMap,
-  ProvisionObservation,
-  RoleBinding,
-} from "../../../../webhook/provision/plan/ProvisionObservation.ts";
+import type { ProvisionObservation } from "../../../../webhook/provision/plan/ProvisionObservation.ts";
 import { makePeer } from "../../../agent/publish/makePeer.ts";
 import { makeStored } from "../../../agent/publish/makeStored.ts";
 import { emptyCluster, provisionSettings as settings } from "../emptyCluster.ts";

@@ -2,12 +2,9 @@ import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { describe, it } from "node:test";
 import { parse } from "yaml";
-import type { ValidatorPod } from "../../../../webhook/survey/surveyPods.ts";
+import type { ClusterPod, Service } from "../../../../lib/kube/KubeObject.ts";
 import { planServices } from "../../../../webhook/provision/plan/planServices.ts";
-import type {
-  ProvisionObservation,
-  Service,
-} from "../../../../webhook/provision/plan/ProvisionObservation.ts";
+import type { ProvisionObservation } from "../../../../webhook/provision/plan/ProvisionObservation.ts";
 import { emptyCluster, provisionSettings } from "../emptyCluster.ts";
 
 const settings = { ...provisionSettings, discoverySelector: "" };
@@ -23,9 +20,9 @@ const recorded = parse(
     new URL("../../inject/golden/operator-validator-with-sidecar/pod.yaml", import.meta.url),
     "utf8",
   ),
-) as ValidatorPod;
+) as ClusterPod;
 
-function pod(namespace: string, labels: Readonly<Record<string, string>> = operators): ValidatorPod {
+function pod(namespace: string, labels: Readonly<Record<string, string>> = operators): ClusterPod {
   return { apiVersion: "v1", kind: "Pod", metadata: { namespace, name: "alpha-0", labels } };
 }
 

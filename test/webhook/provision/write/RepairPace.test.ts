@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import type { ConfigMap } from "../../../../webhook/provision/plan/ProvisionObservation.ts";
+import type { ConfigMap } from "../../../../lib/kube/KubeObject.ts";
 import type { ProvisionAction } from "../../../../webhook/provision/plan/ProvisionAction.ts";
 import { RepairPace } from "../../../../webhook/provision/write/RepairPace.ts";
 

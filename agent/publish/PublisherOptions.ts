@@ -1,0 +1,29 @@
+import type { KubeApi } from "../../lib/kube/KubeApi.ts";
+import type { Clock } from "../../lib/runtime/Clock.ts";
+import type { Heartbeat } from "../../lib/runtime/Heartbeat.ts";
+import type { Log } from "../../lib/runtime/Log.ts";
+import type { Random } from "../../lib/runtime/Random.ts";
+import type { PictureView } from "../Picture.ts";
+import type { PodEvents } from "../PodEvents.ts";
+import type { PublishMetrics } from "./PublisherLog.ts";
+
+export interface PublisherOptions {
+  readonly api: KubeApi;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly log: Log;
+  readonly configMap: { readonly namespace: string; readonly name: string };
+  /** This agent's holderIdentity, for the annotation. */
+  readonly holder: string;
+  readonly picture: Pick<PictureView, "current" | "age" | "unchangedFor">;
+  readonly metrics: PublishMetrics;
+  readonly events?: Pick<PodEvents, "record">;
+  /** Beats at least every 30 s during a term. Don't check it between terms. */
+  readonly heartbeat?: Heartbeat;
+}
+
+/** What this agent remembers from term to term. */
+export interface TermMemory {
+  /** Consecutive terms that ended because the server refused the list. */
+  refusedTerms: number;
+}
