@@ -25,6 +25,7 @@ export const findingCodes = {
   "pod-ipv6-only": "it has no IPv4 address, so it can't be listed",
   "agent-not-running": "its agent does not run",
   "agent-unreachable": "an agent can't be asked for its state",
+  "agent-status-invalid": "an agent's status does not match the schema, so its row may be incomplete",
   "agent-differs": "an agent goes by other validators than the published list has",
   "agent-cut-off": "an agent does not see the API",
   "mounted-list-differs": "a mounted list has differed for ten minutes from what its agent sees",

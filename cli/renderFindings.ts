@@ -18,7 +18,7 @@ const sections: Readonly<Record<string, readonly FindingCode[]>> = {
   stellarpeerparametermissing: ["policy-not-bound", "policy-parameter-missing", "policy-type-warning"],
   "two-releases-side-by-side": ["several-installations", "installed-already"],
   "the-agent-does-not-run": ["agent-not-running"],
-  "an-agent-cant-be-asked": ["agent-unreachable", "not-visible"],
+  "an-agent-cant-be-asked": ["agent-unreachable", "agent-status-invalid", "not-visible"],
   "an-agent-differs-from-the-list": ["agent-differs"],
   "the-agent-cant-reach-the-api": ["agent-cut-off", "egress-limited"],
   stellarpeerlistdiffers: ["mounted-list-differs"],

@@ -90,6 +90,16 @@ function ofOne(agent: AgentStatus, listHash: string | undefined): readonly Findi
   return [...viewFindings(agent, listHash), ...coreFindings(agent), ...quorumFindings(agent)];
 }
 
+function mismatchFindings({ agents }: StatusObservation): readonly Finding[] {
+  const [first, ...others] = [...agents].flatMap(([pod, answer]) =>
+    answer.state === "seen" && answer.mismatch !== undefined ? [`${pod}: ${answer.mismatch}`] : [],
+  );
+  if (first === undefined) return [];
+  const detail = others.length === 0 ? first : `${first} (and ${others.length} more)`;
+  const action = "use the command line of the agents' version";
+  return [{ severity: "note", code: "agent-status-invalid", detail, action }];
+}
+
 function forbiddenFindings({ agents }: StatusObservation): readonly Finding[] {
   const forbidden = [...agents].filter(([, { state }]) => state === "forbidden");
   const [first] = forbidden;
@@ -109,5 +119,9 @@ export function agentFindings(
 ): readonly Finding[] {
   const hashFor = (pod: string) => (others.has(pod.split("/")[0] ?? "") ? undefined : listHash);
   const asked = statuses.filter(({ pod }) => observation.agents.get(pod)?.state !== "forbidden");
-  return [...forbiddenFindings(observation), ...asked.flatMap((agent) => ofOne(agent, hashFor(agent.pod)))];
+  return [
+    ...forbiddenFindings(observation),
+    ...mismatchFindings(observation),
+    ...asked.flatMap((agent) => ofOne(agent, hashFor(agent.pod))),
+  ];
 }

@@ -1,4 +1,5 @@
 import type { V1Container, V1EnvVar } from "@kubernetes/client-node";
+import validateStatus from "../../lib/contract/agentStatus.schema.generated.js";
 import { agentVariables } from "../../lib/contract/agentVariables.ts";
 import { annotations, labels, names } from "../../lib/contract/names.ts";
 import { readList, readName, readRecord, readText } from "../../lib/contract/readFields.ts";
@@ -26,7 +27,12 @@ function agentPort({ spec }: ClusterPod): number {
 
 /** What came of asking one agent. `detail`: why it could not be asked. */
 export type AgentAnswer =
-  | { readonly state: "seen"; readonly value: AgentReport }
+  | {
+      readonly state: "seen";
+      readonly value: AgentReport;
+      /** The first place where the answer does not match the schema of `/status`. */
+      readonly mismatch?: string;
+    }
   | { readonly state: "unreachable" | "forbidden"; readonly detail: string };
 
 /** Agents asked at a time. */
@@ -65,6 +71,13 @@ function rightsToAsk(api: ClusterApi, signal: AbortSignal): (namespace: string) 
   };
 }
 
+/** An answer that does not match is still shown as far as it can be read: the agent may be older or newer. */
+function findMismatch(answer: unknown): { readonly mismatch?: string } {
+  if (validateStatus(answer)) return {};
+  const { instancePath = "", message = "" } = validateStatus.errors?.[0] ?? {};
+  return { mismatch: `/status${instancePath} ${message}`.slice(0, longestText) };
+}
+
 interface Asking {
   readonly api: ClusterApi;
   readonly mayAsk: (namespace: string) => Promise<boolean>;
@@ -84,7 +97,7 @@ async function ask(pod: ClusterPod, { api, mayAsk, signal }: Asking): Promise<Ag
       };
     const value = readAgentReport(answer);
     return value
-      ? { state: "seen", value }
+      ? { state: "seen", value, ...findMismatch(answer) }
       : { state: "unreachable", detail: "its answer is not an agent's" };
   } catch (error) {
     signal.throwIfAborted();

@@ -7,9 +7,11 @@ import { assessStatus } from "../../../cli/status/assessStatus.ts";
 import { type AgentAnswer, observeAgents } from "../../../cli/status/observeAgents.ts";
 import { readAgentReport } from "../../../cli/status/readAgentReport.ts";
 import { renderStatus } from "../../../cli/status/renderStatus.ts";
+import type { AgentStatus } from "../../../lib/contract/AgentStatus.ts";
 import type { Quorum } from "../../../lib/contract/Quorum.ts";
 import { ApiError } from "../../../lib/kube/ApiError.ts";
 import type { ClusterPod } from "../../../lib/kube/KubeObject.ts";
+import { World } from "../../simulation/World.ts";
 import { agentAnswer, besideAnotherRelease, podObject, statusObservation } from "./statusObservation.ts";
 
 const { signal } = new AbortController();
@@ -138,6 +140,35 @@ describe("agents are asked", () => {
       ["validators/alpha-0 seen", "validators/beta-0 unreachable", "validators/gamma-0 unreachable"],
     );
   });
+});
+
+test("answers that do not match the schema of /status are shown, with one note that names the field", async () => {
+  const world = new World(1);
+  await world.open();
+  await world.time.runUntil(5_000);
+  const real = JSON.parse(JSON.stringify(world.agents()[0]?.status())) as AgentStatus;
+  for (const process of world.processes()) process.kill();
+  const notes = async (changes: object) => {
+    const proxyPod = async ({ name, namespace }: AgentStatus["pod"]) => ({
+      ...real,
+      pod: { ...real.pod, name, namespace },
+      ...changes,
+    });
+    const pods = ["alpha-0", "beta-0"].map((name) => injectedPod(name, "operator-validator"));
+    const agents = await observeAgents({ proxyPod } as unknown as ClusterApi, pods, signal);
+    const status = assessStatus(statusObservation({ agents }));
+    assert.deepEqual(
+      status.agents.map(({ answers }) => answers),
+      [true, true],
+    );
+    return status.findings
+      .filter(({ code }) => code === "agent-status-invalid")
+      .map(({ severity, detail }) => `${severity} ${detail}`);
+  };
+  assert.deepEqual(await notes({ ofNewerVersion: true }), []);
+  assert.deepEqual(await notes({ apply: { ...real.apply, peers: 3 } }), [
+    "note validators/alpha-0: /status/apply/peers must be array (and 1 more)",
+  ]);
 });
 
 test("an agent that a mesh's proxy hides is unreachable, and not a matter of the user's rights", async () => {
