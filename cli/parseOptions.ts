@@ -36,13 +36,22 @@ function splitValues(args: readonly string[], options: ParseArgsOptionsConfig): 
   );
 }
 
+/** The first unknown option, if it is a long one. */
+function findUnknown(args: readonly string[], options: ParseArgsOptionsConfig): string | undefined {
+  const { tokens } = parseArgs({ args: splitValues(args, options), options, strict: false, tokens: true });
+  const first = tokens
+    .filter((token) => token.kind === "option")
+    .find(({ name }) => !Object.hasOwn(options, name));
+  return first?.rawName.startsWith("--") ? first.rawName : undefined;
+}
+
 /** A command's arguments by Node's rules, and kubectl's for short options. @throws UsageError */
 export function parseOptions<const O extends ParseArgsOptionsConfig>(args: readonly string[], options: O) {
   try {
     return parseArgs({ args: splitValues(args, options), options, strict: true, allowPositionals: true });
   } catch (error) {
     if (!(error instanceof TypeError) || !("code" in error)) throw error;
-    const [, unknown] = /^Unknown option '(--[^']+)'/.exec(error.message) ?? [];
+    const unknown = error.code === "ERR_PARSE_ARGS_UNKNOWN_OPTION" ? findUnknown(args, options) : undefined;
     if (unknown === undefined) throw new UsageError(error.message);
     const known = Object.keys(options).map((name) => `--${name}`);
     throw new UsageError(`there is no option ${unknown}${suggest(unknown, known)}`);
