@@ -19,7 +19,7 @@ export interface EventNote {
 }
 
 export interface EventRecorderOptions {
-  readonly api: KubeApi;
+  readonly api: Pick<KubeApi, "create">;
   readonly clock: Clock;
   readonly log: Log;
   /** Such as `peer-discovery.stellar.org/agent`. */

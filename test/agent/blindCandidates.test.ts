@@ -5,17 +5,17 @@ import { parseAgentSettings } from "../../agent/agentSettings.ts";
 import { standsForElection } from "../../agent/candidacy.ts";
 import { AgentMetrics } from "../../agent/status/AgentMetrics.ts";
 import { ApiError } from "../../lib/kube/ApiError.ts";
-import type { Collection, KubeApi, WatchEvent, WatchOptions } from "../../lib/kube/KubeApi.ts";
+import type { KubeApi } from "../../lib/kube/KubeApi.ts";
 import type { KubeObject } from "../../lib/kube/KubeObject.ts";
 import type { Clock } from "../../lib/runtime/Clock.ts";
 import { CoreModel } from "../lab/fake-core/CoreModel.ts";
 import { FakeNetwork } from "../lab/fake-core/FakeNetwork.ts";
 import { ModelCoreApi } from "../lab/fake-core/ModelCoreApi.ts";
 import { ModelProbe } from "../lab/fake-core/ModelProbe.ts";
-import { type ApiCall, InterceptedApi, type MakeCall } from "../lab/InterceptedApi.ts";
 import { MemoryApi } from "../lab/memory-api/MemoryApi.ts";
 import { openPeersObjects } from "../lab/memory-api/openNamespace.ts";
 import { peersObjects } from "../lab/peersObjects.ts";
+import { TroubledApi } from "../lab/TroubledApi.ts";
 import { SeededRandom } from "../simulation/SeededRandom.ts";
 import { RecordedLog } from "../lib/kube/election/RecordedLog.ts";
 import { VirtualClock } from "../lib/runtime/VirtualClock.ts";
@@ -27,32 +27,13 @@ const namespace = "val";
 const { signal } = new AbortController();
 const noDirectory = { read: async () => undefined, watch: () => ({ close: async () => undefined }) };
 
-/** One agent's way to the server. It may lose the right to read validators, and keeps that to the Lease. */
-class Sight extends InterceptedApi {
-  #isLost = false;
-
-  lose(): void {
-    this.#isLost = true;
-  }
-
-  protected pass<T>({ kind }: ApiCall, make: MakeCall<T>): Promise<T> {
-    const refusal = this.#refusalOf(kind);
-    return refusal ? Promise.reject(refusal) : make();
-  }
-
-  override async *watch<T extends KubeObject>(
-    collection: Collection,
-    options: WatchOptions,
-  ): AsyncGenerator<WatchEvent<T>> {
-    const error = this.#refusalOf(collection.kind);
-    if (error) yield { type: "ENDED", end: { reason: "failed", error } };
-    else yield* super.watch<T>(collection, options);
-  }
-
-  #refusalOf(kind: string): ApiError | undefined {
-    if (!this.#isLost || !["StellarNode", "EndpointSlice"].includes(kind)) return undefined;
-    return new ApiError({ status: 403, reason: "Forbidden", message: `may not read ${kind}` });
-  }
+/** The agent may no longer read validators. It keeps its open watches and its rights to the Lease. */
+function loseRights(api: TroubledApi | undefined): void {
+  assert.ok(api);
+  api.before = ({ kind }) => {
+    if (["StellarNode", "EndpointSlice"].includes(kind))
+      throw new ApiError({ status: 403, reason: "Forbidden", message: `may not read ${kind}` });
+  };
 }
 
 function startAgent(t: TestContext, index: number, api: KubeApi, clock: VirtualClock & Clock): void {
@@ -99,12 +80,12 @@ describe("candidates that lost the right to read validators", () => {
       for (const object of [objects.node(`v${index}`), slice]) await server.create(object, { signal });
     };
     for (const index of indices) await create(index);
-    const sights = indices.map(() => new Sight(server));
+    const sights = indices.map(() => new TroubledApi(clock, server));
     for (const [at, index] of indices.entries()) startAgent(t, index, sights[at] ?? server, clock);
     await clock.advance(2 * minute);
     const peers = indices.map((index) => ({ ...makePeer(index), namespace, pod: `v${index}-0` }));
     for (const [at, index] of indices.entries())
-      if (standsForElection({ namespace, pod: `v${index}-0` }, peers)) sights[at]?.lose();
+      if (standsForElection({ namespace, pod: `v${index}-0` }, peers)) loseRights(sights[at]);
     await clock.advance(minute);
     await create(9);
     await clock.advance(10 * minute);

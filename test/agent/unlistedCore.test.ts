@@ -3,17 +3,17 @@ import { describe, it, type TestContext } from "node:test";
 import { Agent } from "../../agent/Agent.ts";
 import { parseAgentSettings } from "../../agent/agentSettings.ts";
 import { AgentMetrics } from "../../agent/status/AgentMetrics.ts";
-import type { Collection, KubeApi, WatchEvent, WatchOptions } from "../../lib/kube/KubeApi.ts";
+import type { KubeApi } from "../../lib/kube/KubeApi.ts";
 import type { Lease } from "../../lib/kube/election/Lease.ts";
 import type { KubeObject } from "../../lib/kube/KubeObject.ts";
 import { CoreModel } from "../lab/fake-core/CoreModel.ts";
 import { FakeNetwork } from "../lab/fake-core/FakeNetwork.ts";
 import { ModelCoreApi } from "../lab/fake-core/ModelCoreApi.ts";
 import { ModelProbe } from "../lab/fake-core/ModelProbe.ts";
-import { type ApiCall, InterceptedApi, type MakeCall } from "../lab/InterceptedApi.ts";
 import { MemoryApi } from "../lab/memory-api/MemoryApi.ts";
 import { openPeersObjects } from "../lab/memory-api/openNamespace.ts";
 import { peersObjects } from "../lab/peersObjects.ts";
+import { TroubledApi } from "../lab/TroubledApi.ts";
 import { RecordedLog } from "../lib/kube/election/RecordedLog.ts";
 import { VirtualClock } from "../lib/runtime/VirtualClock.ts";
 import { objects } from "./discover/objects.ts";
@@ -22,24 +22,6 @@ const minute = 60_000;
 const passphrase = "Test SDF Network ; September 2015";
 const namespace = "validators";
 const { signal } = new AbortController();
-
-/** Writes down what is asked, such as `watch Lease`. */
-class RecordedApi extends InterceptedApi {
-  readonly requests: string[] = [];
-
-  protected pass<T>({ kind, verb }: ApiCall, make: MakeCall<T>): Promise<T> {
-    this.requests.push(`${verb} ${kind}`);
-    return make();
-  }
-
-  override watch<T extends KubeObject>(
-    collection: Collection,
-    options: WatchOptions,
-  ): AsyncIterable<WatchEvent<T>> {
-    this.requests.push(`watch ${collection.kind}`);
-    return super.watch(collection, options);
-  }
-}
 
 const noDirectory = { read: async () => undefined, watch: () => ({ close: async () => undefined }) };
 
@@ -54,7 +36,7 @@ async function open(t: TestContext, candidate: string, validators = ["a", "b", "
   const clock = new VirtualClock();
   const memory = new MemoryApi({ clock });
   const network = new FakeNetwork({ quorum: 2 });
-  const api = new RecordedApi(memory);
+  const api = new TroubledApi(clock, memory);
   await openPeersObjects(memory, namespace);
   const start = (name: string, index: number, other = passphrase): CoreModel => {
     const address = `10.0.0.${index}:11625`;
@@ -121,12 +103,12 @@ describe("the agent of a Core that is no validator", () => {
   it("never leads, and leaves the Lease alone; at rest it makes two requests in 30 s", async (t) => {
     const { agent, api, clock, list } = await open(t, "auto");
     await clock.advance(5 * minute);
-    const before = api.requests.length;
+    const before = api.calls.length;
     await clock.advance(10 * minute);
-    const rate = (api.requests.length - before) / 20;
+    const rate = (api.calls.length - before) / 20;
     assert.ok(rate <= 2.1, `${rate} requests in 30 s`);
     assert.deepEqual(
-      api.requests.filter((request) => request.endsWith("Lease") || request.startsWith("patch")),
+      api.calls.filter(({ kind, verb }) => kind === "Lease" || verb === "patch"),
       [],
     );
     assert.equal(agent.status().leadership.role, "unknown");
@@ -160,9 +142,9 @@ describe("the agent of a Core that is no validator", () => {
     assert.equal(agent.status().leadership.role, "unknown");
     const lease = await memory.get<Lease>(peersObjects.lease, { signal });
     assert.equal(lease.spec?.holderIdentity, "", "released");
-    const before = api.requests.length;
+    const before = api.calls.length;
     await clock.advance(5 * minute);
-    assert.ok(!api.requests.slice(before).some((request) => request.endsWith("Lease")));
+    assert.ok(!api.calls.slice(before).some(({ kind }) => kind === "Lease"));
   });
 
   it("is a candidate at once if an annotation says so", async (t) => {

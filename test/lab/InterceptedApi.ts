@@ -13,13 +13,13 @@ export interface ApiCall {
   readonly verb: Exclude<keyof KubeApi, "watch">;
   readonly kind: string;
   readonly options: CallOptions;
-  /** What is to be created, or to replace what is there. */
+  /** The object of a create or update. */
   readonly object?: KubeObject;
 }
 
 export type Reads = Pick<KubeApi, "get" | "list">;
 
-/** Makes the call, with another signal or of another state of the server where those are given. */
+/** Makes the call, optionally with another signal or against another state of the server. */
 export type MakeCall<T> = (changed?: Pick<CallOptions, "signal">, reads?: Reads) => Promise<T>;
 
 /**

@@ -6,7 +6,7 @@ import { withDeadline } from "../../lib/runtime/withDeadline.ts";
 import { type ApiCall, InterceptedApi, type MakeCall } from "./InterceptedApi.ts";
 import { MemoryApi } from "./memory-api/MemoryApi.ts";
 
-/** What calls for a kind meet: the server's refusal, no answer at all, or watches alone that fall silent. */
+/** A fault for one kind: calls fail, calls hang, or only watches go silent. */
 export type Trouble = "none" | "hang" | "silent" | ApiError;
 
 export type RecordedCall = Pick<ApiCall, "kind" | "object"> & { readonly verb: ApiCall["verb"] | "watch" };
@@ -23,9 +23,9 @@ function referenceTo({ apiVersion, kind, metadata }: KubeObject): ObjectReferenc
 }
 
 /**
- * An API server in memory of whose calls a test keeps count, and which it bends: `before` and `after` run around each
+ * A client of the in-memory API server that records calls and injects faults. `before` and `after` run around each
  * call and may wait or throw; `after` also runs before each event of a watch. `put` and `remove` act at once, as other
- * clients do.
+ * clients would.
  */
 export class TroubledApi extends InterceptedApi {
   readonly calls: RecordedCall[] = [];
@@ -39,8 +39,7 @@ export class TroubledApi extends InterceptedApi {
   /** Ends the watches of a kind. */
   readonly #breaks = new Map<string, AbortController>();
 
-  constructor(clock: Clock) {
-    const memory = new MemoryApi({ clock });
+  constructor(clock: Clock, memory = new MemoryApi({ clock })) {
     super(memory);
     this.#clock = clock;
     this.#memory = memory;
@@ -74,7 +73,7 @@ export class TroubledApi extends InterceptedApi {
     return this.#memory.find(reference);
   }
 
-  /** From now on every call for the kind meets this; watches that are open break, or only fall silent. */
+  /** Applies the fault to all further calls for this kind. Open watches break or go silent. */
   trouble(kind: string, trouble: Trouble): void {
     this.#troubles.set(kind, trouble);
     this.#breaks.get(kind)?.abort();

@@ -11,7 +11,7 @@ import { ObjectCache } from "./ObjectCache.ts";
 import { PageDeadline } from "./PageDeadline.ts";
 
 export interface ReflectorOptions {
-  readonly api: KubeApi;
+  readonly api: Pick<KubeApi, "list" | "watch">;
   readonly clock: Clock;
   readonly random: Random;
   readonly collection: Collection;
@@ -186,6 +186,7 @@ export class Reflector<T extends KubeObject> {
     } catch (error) {
       signal.throwIfAborted();
       if (!(error instanceof ApiError)) throw error;
+      // This Status has neither a reason nor causes: only its text tells it from other failures.
       this.#unchecked = error.status === 500 && error.message.includes("conversion webhook for");
       if (this.#unchecked) return undefined;
       return planAfterWatch({ end: { reason: "failed", error }, heard: false, listed: false, aged: false });

@@ -1,11 +1,9 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { EventRecorder, type EventNote } from "../../../lib/kube/EventRecorder.ts";
-import type { KubeApi } from "../../../lib/kube/KubeApi.ts";
 import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
 import { VirtualClock } from "../runtime/VirtualClock.ts";
 import { RecordedLog } from "./election/RecordedLog.ts";
-import { ScriptedApi } from "./ScriptedApi.ts";
 
 const note = (text: string, namespace = "default"): EventNote => ({
   regarding: { apiVersion: "v1", kind: "Pod", namespace, name: "v0" },
@@ -19,13 +17,13 @@ const note = (text: string, namespace = "default"): EventNote => ({
 function open() {
   const clock = new VirtualClock();
   const written = new Map<string, number>();
-  const api: KubeApi = Object.assign(new ScriptedApi(clock), {
+  const api = {
     create: async <T extends KubeObject>(object: T): Promise<T> => {
       const { namespace = "" } = object.metadata;
       written.set(namespace, (written.get(namespace) ?? 0) + 1);
       return object;
     },
-  });
+  };
   const ending = new AbortController();
   const recorder = new EventRecorder({
     api,

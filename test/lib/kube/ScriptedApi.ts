@@ -19,7 +19,7 @@ type Step = { readonly after?: number } & (
 );
 
 /** An API that answers lists and watches as a script says; a watch without a script runs its term and ends. */
-export class ScriptedApi implements KubeApi {
+export class ScriptedApi implements Pick<KubeApi, "list" | "watch"> {
   readonly lists: { readonly at: number; readonly options: ListOptions }[] = [];
   readonly watches: {
     readonly at: number;
@@ -68,16 +68,4 @@ export class ScriptedApi implements KubeApi {
       yield { type: "ENDED", end: { reason: "aborted" } };
     }
   }
-
-  get = unscripted;
-  create = unscripted;
-  update = unscripted;
-  patch = unscripted;
-  delete = unscripted;
-  evict = unscripted;
-  createToken = unscripted;
-}
-
-function unscripted(): Promise<never> {
-  return Promise.reject(new Error("not in the script"));
 }

@@ -5,8 +5,8 @@ import type { ConfigMap } from "../../../lib/kube/KubeObject.ts";
 import { ownLabels } from "../../../webhook/provision/plan/ProvisionAction.ts";
 import { makePeer } from "../../agent/publish/makePeer.ts";
 import { makeStored } from "../../agent/publish/makeStored.ts";
-import { type ApiCall, InterceptedApi, type MakeCall } from "../../lab/InterceptedApi.ts";
 import { MemoryApi } from "../../lab/memory-api/MemoryApi.ts";
+import { TroubledApi } from "../../lab/TroubledApi.ts";
 import { VirtualClock } from "../../lib/runtime/VirtualClock.ts";
 import { makePod } from "./makePod.ts";
 import { RunningProvisioner } from "./RunningProvisioner.ts";
@@ -24,22 +24,16 @@ function fullList(character: string, revision: string): ConfigMap {
   return { apiVersion: "v1", kind: "ConfigMap", metadata: own, data };
 }
 
-/** Notes the namespaces of all copies that are written. */
-class CountedApi extends InterceptedApi {
-  readonly copied: string[] = [];
-
-  protected async pass<T>({ object }: ApiCall, make: MakeCall<T>): Promise<T> {
-    const { namespace = "" } = object?.metadata ?? {};
-    if (object?.kind === "ConfigMap" && namespace !== "stellar-system") this.copied.push(namespace);
-    return make();
-  }
-}
-
 /** A provisioner of this list and so many other namespaces, where tenants' ConfigMaps may take the copies' places. */
 async function open(list: ConfigMap, count: number, isTaken = false) {
   const clock = new VirtualClock();
   const api = new MemoryApi({ clock });
-  const counted = new CountedApi(api);
+  const counted = new TroubledApi(clock, api);
+  const copied: string[] = [];
+  counted.before = ({ object }) => {
+    const { namespace = "" } = object?.metadata ?? {};
+    if (object?.kind === "ConfigMap" && namespace !== "stellar-system") copied.push(namespace);
+  };
   const enabled = { [labels.injection]: "enabled", run: "full" };
   const namespaces = Array.from({ length: count }, (_, index) => `n${index}`);
   for (const name of ["stellar-system", ...namespaces])
@@ -62,7 +56,7 @@ async function open(list: ConfigMap, count: number, isTaken = false) {
     assert.equal(items.length, count + 1);
     return new Set(items.map(({ data }) => data?.["revision"]));
   };
-  return { api, clock, copied: counted.copied, provisioner, revisions };
+  return { api, clock, copied, provisioner, revisions };
 }
 
 describe("copies of a full list", () => {
