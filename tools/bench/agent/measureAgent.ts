@@ -10,7 +10,7 @@ import type { Figure } from "../Figure.ts";
 import { openServer } from "../server/openServer.ts";
 import { countSwaps, type Swaps } from "./countSwaps.ts";
 import { measureRest, type Rest } from "./measureRest.ts";
-import { agentProgram, reloaderProgram } from "./programs.ts";
+import { agentProgram, bareNodeProgram, reloaderProgram } from "./programs.ts";
 import { SwapScene } from "./SwapScene.ts";
 
 /** How long and how often; all of it is written beside the results. */
@@ -26,7 +26,7 @@ interface BenchSettings {
 const part = "agent";
 
 /** Milliseconds between two starts, so that each has the machine for itself. */
-const startEvery = 4_000;
+const startEvery = 6_000;
 
 const peer = "prometheus-config-reloader";
 
@@ -36,7 +36,7 @@ export async function measureAgent(
   places: { readonly reloader: string; readonly controlPlane: string },
   say: (line: string) => void,
 ): Promise<readonly Figure[]> {
-  const rests: Record<"agent" | "peer", Rest[]> = { agent: [], peer: [] };
+  const rests: Record<"agent" | "peer" | "node", Rest[]> = { agent: [], peer: [], node: [] };
   const swaps: Record<"agent" | "peer", Swaps[]> = { agent: [], peer: [] };
   const connections: number[] = [];
   const directory = await mkdtemp(join(tmpdir(), "bench-"));
@@ -48,8 +48,10 @@ export async function measureAgent(
       const agent = atRest(settings, join(directory, `a${round}`), server.kubeconfig, async (program) =>
         connections.push(await program.connectionsTo(server.port)),
       );
-      await pass(startEvery / 2);
+      await pass(startEvery / 3);
       const reloader = peerAtRest(settings, join(directory, `b${round}`), places.reloader);
+      await pass(startEvery / 3);
+      rests.node.push(await nodeAtRest(settings));
       rests.agent.push(await agent);
       rests.peer.push(await reloader);
     });
@@ -69,6 +71,7 @@ export async function measureAgent(
   return [
     ...restFigures("agent", rests.agent, true),
     ...restFigures(peer, rests.peer, false),
+    ...restFigures("bare Node", rests.node, false),
     {
       part,
       what: "connections to the API server",
@@ -111,6 +114,16 @@ async function peerAtRest(settings: BenchSettings, directory: string, binary: st
   } finally {
     await program.stop();
     await scene.close();
+  }
+}
+
+async function nodeAtRest({ restSeconds }: BenchSettings): Promise<Rest> {
+  const port = await freePort();
+  const program = await bareNodeProgram(port);
+  try {
+    return await measureRest(program, `http://127.0.0.1:${port}/`, restSeconds);
+  } finally {
+    await program.stop();
   }
 }
 

@@ -55,3 +55,14 @@ export function reloaderProgram(options: {
     { POD_NAME: "prometheus-0" },
   );
 }
+
+/** An empty HTTP server with the agent's flags: the part of each figure that is Node's own. */
+export async function bareNodeProgram(port: number): Promise<Program> {
+  const { flags, environment } = await readLimits("agent");
+  const script = `require("node:http").createServer((_, response) => response.end()).listen(${port}, "127.0.0.1")`;
+  return new Program(
+    process.execPath,
+    [...flags, ...loopbackOnly, "--input-type=commonjs", "--eval", script],
+    environment,
+  );
+}

@@ -10,7 +10,12 @@ import { type ContenderRound, type LoadPlan, measureRound } from "./measureRound
 import { openWebhookPlane } from "./openWebhookPlane.ts";
 import { ownContender } from "./ownContender.ts";
 import { type PatchedPod, readAddition, readPatchedPod } from "./PatchedPod.ts";
-import { controllerRuntimeContender, PeerCertificate, peprContender } from "./peerContenders.ts";
+import {
+  bareNodeContender,
+  controllerRuntimeContender,
+  PeerCertificate,
+  peprContender,
+} from "./peerContenders.ts";
 import { webhookFigures } from "./webhookFigures.ts";
 
 const namespace = "stellar-system";
@@ -56,6 +61,7 @@ export async function measureWebhook(
       controllerRuntimeContender({ ...options, folder: places.controllerRuntime, patch: "compared" }),
       controllerRuntimeContender({ ...options, folder: places.controllerRuntime, patch: "direct" }),
       peprContender({ ...options, folder: places.pepr }),
+      bareNodeContender(options),
     ];
     for (let round = 1; round <= settings.rounds; round += 1) {
       say(`round ${round} of ${settings.rounds}`);

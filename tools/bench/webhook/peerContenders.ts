@@ -1,6 +1,7 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { freePort } from "../../../test/lab/stage/freePort.ts";
+import { readWebhookImage } from "../../../test/lab/stage/readLimits.ts";
 import { issueAuthority, issueLeaf } from "../../../webhook/tls/CertificateAuthority.ts";
 import { Program } from "../measure/Program.ts";
 import type { Contender } from "./Contender.ts";
@@ -54,6 +55,33 @@ export function controllerRuntimeContender(options: {
       const program = new Program(join(folder, "controller-runtime-webhook"), [], environment, "dropped");
       const ready = await program.ready(`http://127.0.0.1:${healthPort}/readyz`);
       return { program, ready, target: { port, path: "/mutate", ca: certificate.ca } };
+    },
+  };
+}
+
+/** The minimal webhook in tools/bench/peers/node, with the flags of the webhook's image. */
+export function bareNodeContender(options: {
+  readonly certificate: PeerCertificate;
+  readonly addition: Addition;
+}): Contender {
+  const { ca, directory } = options.certificate;
+  return {
+    name: "bare Node",
+    start: async () => {
+      const [port, image] = [await freePort(), await readWebhookImage()];
+      const environment = {
+        ...image.environment,
+        PORT: String(port),
+        CERTIFICATES: directory,
+        ADDITION: JSON.stringify(options.addition),
+      };
+      const program = new Program(
+        process.execPath,
+        [...image.flags, "tools/bench/peers/node/webhook.js"],
+        environment,
+      );
+      const ready = await program.ready(`https://127.0.0.1:${port}/`, ca);
+      return { program, ready, target: { port, path: "/mutate", ca } };
     },
   };
 }
