@@ -16,6 +16,7 @@ async function compile(path: string): Promise<string> {
     bundle: true,
     format: "esm",
     platform: "node",
+    minifyIdentifiers: true,
     legalComments: "none",
     write: false,
   });
