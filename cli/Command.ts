@@ -1,22 +1,22 @@
 import type { ParseArgsOptionsConfig } from "node:util";
 
-/** What a command has of its process. */
+/** The parts of the process that a command can use. */
 export interface Terminal {
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** All of standard input. */
   readStdin(): Promise<Uint8Array>;
-  /** The result and nothing else: text for people, or JSON. */
+  /** Writes only the result: human-readable text or JSON. */
   stdout(text: string): void;
-  /** A result that is what was read, with additions: to be used as it stands. On standard output, too. */
+  /** Writes the input with its additions to standard output, for use as is. */
   passOn(text: string): void;
   stderr(text: string): void;
-  /** Empties the screen, if there is one. */
+  /** Clears the screen, if there is one. */
   clear(): void;
   /** Standard output is a terminal. */
   readonly interactive: boolean;
-  /** Standard input is a terminal, so that programs which this one starts can ask the user. */
+  /** Standard input is a terminal, so child processes can prompt the user. */
   readonly answers: boolean;
-  /** Aborts when the process is asked to end; from the first call on, that is all that happens then. */
+  /** Aborts on SIGINT or SIGTERM. After the first call, such a signal aborts instead of killing the process. */
   interrupted(): AbortSignal;
 }
 
@@ -28,18 +28,18 @@ export interface Command {
   readonly help: string;
   readonly options: ParseArgsOptionsConfig;
   /**
-   * Resolves with the exit code, 0 unless it says another. Rejects with UsageError or ConfigurationError (exit code 2),
-   * or anything else (exit code 1).
+   * Resolves with the exit code; undefined means 0. Rejects with UsageError or ConfigurationError (exit code 2), or
+   * anything else (exit code 1).
    */
   run(args: readonly string[], terminal: Terminal): Promise<number | undefined>;
 }
 
-/** A command could not do what it was asked; the message says what to do next. */
+/** A command failed. The message says what to do next. */
 export class CommandError extends Error {
   override readonly name = "CommandError";
 }
 
-/** The command line is wrong; the message says what would be right. */
+/** The command line is invalid. The message says how to correct it. */
 export class UsageError extends Error {
   override readonly name = "UsageError";
 }

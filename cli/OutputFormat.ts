@@ -3,7 +3,7 @@ import { UsageError } from "./Command.ts";
 
 const formats = ["text", "wide", "json", "yaml"] as const;
 
-/** kubectl's `-o`; text for people when absent. */
+/** kubectl's `-o`. The default is human-readable text. */
 export type OutputFormat = (typeof formats)[number];
 
 /** @throws UsageError */
@@ -13,10 +13,10 @@ export function readOutputFormat(given = "text"): OutputFormat {
   throw new UsageError(`-o ${given}: must be json, yaml or wide, or left out`);
 }
 
-/** A result for programs; undefined where people want text. `streamed`: one of several, by itself in the stream. */
+/** Renders JSON or YAML; undefined for text formats. `streamed`: the result is one of several in a stream. */
 export function renderData(data: unknown, format: OutputFormat, streamed = false): string | undefined {
   if (format === "json") return `${JSON.stringify(data, null, streamed ? 0 : 2)}\n`;
-  // Through JSON: fields that are undefined are left out.
+  // The round trip through JSON drops undefined fields.
   if (format === "yaml") return `${streamed ? "---\n" : ""}${stringify(JSON.parse(JSON.stringify(data)))}`;
   return undefined;
 }

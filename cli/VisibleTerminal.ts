@@ -1,7 +1,7 @@
 import type { Terminal } from "./Command.ts";
 import { visibleText } from "./visibleText.ts";
 
-/** SGR codes of ECMA-48, with a mark for those who see no colors. */
+/** ECMA-48 SGR codes, each with a symbol for users who can't see colors. */
 const marks: Readonly<Record<string, readonly [color: number, mark: string]>> = {
   "no problems found": [32, "✓"],
   ok: [32, "✓"],
@@ -32,8 +32,8 @@ export function paint(text: string): string {
 }
 
 /**
- * A terminal whose reader sees all that is written: no text from a cluster, a manifest or an agent moves the cursor,
- * sets a title or hides something.
+ * A terminal that escapes control characters, so text from a cluster, a manifest or an agent can't move the cursor, set
+ * the title or hide output.
  */
 export class VisibleTerminal implements Terminal {
   readonly #terminal: Terminal;

@@ -7,14 +7,14 @@ import { parseOptions, readPodReference } from "./parseOptions.ts";
 import { visibleLine } from "./visibleText.ts";
 
 /** What `logs --help` prints. */
-const logsHelp = `Show what the agent of a pod logs: time, event and sentence.
+const logsHelp = `Show the log of a pod's agent: time, event and message.
 
 Usage: kubectl stellar-peers logs POD [-n NAMESPACE] [OPTIONS]
        kubectl stellar-peers logs NAMESPACE/POD [OPTIONS]
 
-  -f, --follow                Go on with new lines, until Ctrl-C.
-      --tail NUMBER           Only the last lines.
-  -n, --namespace NAMESPACE   Default: the current context's.
+  -f, --follow                Stream new lines until Ctrl-C.
+      --tail NUMBER           Show only the last NUMBER lines.
+  -n, --namespace NAMESPACE   The namespace (default: from the current context).
 ${clusterHelp}
 
 All fields are in "kubectl logs POD -c ${names.container}", as JSON.
@@ -27,7 +27,7 @@ const options = {
   tail: { type: "string" },
 } as const;
 
-/** As wide as most events. */
+/** Wide enough for most event names. */
 const eventWidth = 18;
 
 function parse(line: string): unknown {
@@ -43,12 +43,12 @@ interface LogLine {
   /** RFC 3339. */
   readonly time: string;
   readonly event: string;
-  /** A sentence, with the cause where there is one. */
+  /** The message, followed by the cause, if any. */
   readonly text: string;
   readonly level: string;
 }
 
-/** Undefined for what is no such line. */
+/** Returns undefined if the line is not in the agent's log format. */
 export function readLogLine(line: string): LogLine | undefined {
   const { time, level, event, msg, err } = readRecord(parse(line)) ?? {};
   if (typeof time !== "string" || typeof event !== "string" || typeof msg !== "string") return undefined;
@@ -57,7 +57,7 @@ export function readLogLine(line: string): LogLine | undefined {
   return { time, event, text: `${msg}${cause}`, level: typeof level === "string" ? level : "" };
 }
 
-/** A line of an agent's log for people; what is no such line stays as it is. */
+/** Formats an agent's log line for reading. Lines in other formats pass through. */
 export function renderLogLine(line: string): string {
   const { event, level, text, time } = readLogLine(line) ?? {};
   if (time === undefined || event === undefined) return visibleLine(line);
@@ -90,10 +90,10 @@ async function run(args: readonly string[], terminal: Terminal): Promise<undefin
   }
 }
 
-/** `logs`: an agent's log as sentences. */
+/** `logs`: an agent's log in readable form. */
 export const logsCommand: Command = {
   name: "logs",
-  summary: "Show what the agent of a pod logs: time, event and sentence.",
+  summary: "Show the log of a pod's agent: time, event and message.",
   help: logsHelp,
   options,
   run,

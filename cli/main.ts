@@ -2,12 +2,12 @@
 import { buffer } from "node:stream/consumers";
 import { runCommandLine } from "./runCommandLine.ts";
 
-/** And to its corner (ECMA-48, ED and CUP). */
+/** Clears the screen and moves the cursor to the top left (ECMA-48, ED and CUP). */
 const emptyScreen = "\u001b[2J\u001b[H";
 
 const ending = new AbortController();
 
-// The reader may have seen enough, as `| head` has: what would go on until Ctrl-C ends, too.
+// If the reader closes the pipe, as `| head` does, stop commands that would otherwise run until Ctrl-C.
 process.stdout.on("error", (error: NodeJS.ErrnoException) => {
   if (error.code !== "EPIPE") throw error;
   ending.abort();

@@ -1,7 +1,7 @@
 import { parseArgs, type ParseArgsOptionsConfig } from "node:util";
 import { UsageError } from "./Command.ts";
 
-/** How many characters must be added, taken away or replaced to make one word the other. */
+/** The edit distance: how many characters must be inserted, deleted or replaced. */
 function distance(from: string, to: string): number {
   let previous = Array.from({ length: to.length + 1 }, (_, index) => index);
   for (const [row, character] of Array.from(from).entries()) {
@@ -15,7 +15,7 @@ function distance(from: string, to: string): number {
   return previous.at(-1) ?? 0;
 }
 
-/** `; did you mean WORD?` for the closest of the known words, where one is close. */
+/** `; did you mean WORD?` for the closest known word, if it is close enough. */
 export function suggest(word: string, known: readonly string[]): string {
   const [closest] = known
     .map((one) => ({ one, far: one.startsWith(word) && word !== "" ? 1 : distance(word, one) }))
@@ -23,7 +23,10 @@ export function suggest(word: string, known: readonly string[]): string {
   return closest && closest.far <= 2 ? `; did you mean ${closest.one}?` : "";
 }
 
-/** `-o=json` as `-o json`: kubectl takes both (parseSingleShortArg in spf13/pflag), and Node would read `=json`. */
+/**
+ * Splits `-o=json` into `-o json`. kubectl accepts both (parseSingleShortArg in spf13/pflag), but Node would read
+ * `=json`.
+ */
 function splitValues(args: readonly string[], options: ParseArgsOptionsConfig): string[] {
   const short = new Set(
     Object.values(options).flatMap(({ short: letter, type }) => (type === "string" ? [letter] : [])),
@@ -45,7 +48,7 @@ function findUnknown(args: readonly string[], options: ParseArgsOptionsConfig): 
   return first?.rawName.startsWith("--") ? first.rawName : undefined;
 }
 
-/** A command's arguments by Node's rules, and kubectl's for short options. @throws UsageError */
+/** Parses arguments with Node's rules, and short options with kubectl's. @throws UsageError */
 export function parseOptions<const O extends ParseArgsOptionsConfig>(args: readonly string[], options: O) {
   try {
     return parseArgs({ args: splitValues(args, options), options, strict: true, allowPositionals: true });
@@ -60,14 +63,14 @@ export function parseOptions<const O extends ParseArgsOptionsConfig>(args: reado
 
 /** A pod as a user names it. */
 export interface PodReference {
-  /** Absent: the one that the kubeconfig names. */
+  /** If absent, the kubeconfig's namespace applies. */
   readonly namespace?: string;
   readonly name: string;
 }
 
 /**
- * Reads POD, pod/POD as kubectl prints it, or NAMESPACE/POD as `status` prints it. `namespace` is that of `-n`.
- * @throws UsageError where the two name different namespaces
+ * Reads POD, pod/POD as kubectl prints it, or NAMESPACE/POD as `status` prints it. `namespace` is the value of `-n`.
+ * @throws UsageError if the two namespaces differ
  */
 export function readPodReference(text: string, namespace: string | undefined): PodReference {
   const [name = "", before, ...others] = text
@@ -77,7 +80,7 @@ export function readPodReference(text: string, namespace: string | undefined): P
   if (name === "" || before === "" || others.length > 0)
     throw new UsageError(`${text}: name a pod as POD or as NAMESPACE/POD`);
   if (before !== undefined && namespace !== undefined && before !== namespace)
-    throw new UsageError(`${text} is in namespace ${before}, and -n says ${namespace}`);
+    throw new UsageError(`${text} is in namespace ${before}, but -n specifies ${namespace}`);
   const own = before ?? namespace;
   return own === undefined ? { name } : { namespace: own, name };
 }

@@ -11,7 +11,7 @@ const marks = [
 function otherEncoding(bytes: Uint8Array): string | undefined {
   const mark = marks.find(([start]) => start.every((byte, index) => bytes[index] === byte));
   if (mark) return mark[1];
-  // Text begins with ASCII in YAML and in JSON; beside it, a zero is the other half of UTF-16.
+  // YAML and JSON begin with an ASCII character, so a zero byte next to it indicates UTF-16.
   const [first, second] = bytes;
   return bytes.length > 1 && (first === 0) !== (second === 0) ? "UTF-16" : undefined;
 }
@@ -35,8 +35,8 @@ function firstWrongLine(bytes: Uint8Array): number {
 }
 
 /**
- * Bytes as the text that they are in UTF-8, a byte-order mark included, so that the text written as UTF-8 is these
- * bytes again. `source` is for messages. @throws CommandError for any other encoding
+ * Decodes UTF-8 and keeps any byte-order mark, so that encoding the text reproduces the bytes. `source` is for
+ * messages. @throws CommandError for any other encoding
  */
 export function decodeText(source: string, bytes: Uint8Array): string {
   const other = otherEncoding(bytes);

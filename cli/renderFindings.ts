@@ -3,7 +3,7 @@ import { skipReasons } from "../webhook/inject/InjectionDecision.ts";
 import { type Finding, type FindingCode, findingCodes } from "./Finding.ts";
 import { visibleLine } from "./visibleText.ts";
 
-/** A release puts its own address in the place of this one. */
+/** A release replaces this placeholder with its own URL. */
 const home = "https://git.example/stellar-peer-discovery";
 
 /** Sections of docs/troubleshooting.md, and the codes that they are about. */
@@ -31,7 +31,7 @@ const sections: Readonly<Record<string, readonly FindingCode[]>> = {
   "a-namespace-has-no-copy": ["copy-missing", "copy-behind"],
 };
 
-/** The page, and the place in it, that says more about a finding. */
+/** The page and anchor that document a finding. */
 export function pageOf(code: FindingCode): string {
   if (code in skipReasons) return "guide.md#why-a-pod-gets-no-agent";
   if (code === "agent-outdated") return "upgrade.md";
@@ -42,12 +42,12 @@ export function pageOf(code: FindingCode): string {
   return `troubleshooting.md#${section}`;
 }
 
-/** Where the documentation of this version says more about a finding. */
+/** The URL of this version's documentation for a finding. */
 export function linkTo(code: FindingCode): string {
   return `${home}/blob/v${version}/docs/${pageOf(code)}`;
 }
 
-/** More findings of one kind are folded into one. */
+/** Above this count, findings of one kind are collapsed into one line. */
 const most = 3;
 
 /** `25 pods: a/b, a/c, a/d and 22 more`. */
@@ -71,11 +71,11 @@ function renderKind(findings: readonly Finding[], unfolded: boolean): readonly s
   const common = isFolded || actions.size === 1 ? advice(first.action) : [];
   return [
     `${severity} ${code}: ${findingCodes[code]}`,
-    ...[...details, ...common, `read on: ${linkTo(code)}`].map((line) => `  ${visibleLine(line)}`),
+    ...[...details, ...common, `learn more: ${linkTo(code)}`].map((line) => `  ${visibleLine(line)}`),
   ];
 }
 
-/** Findings for people: each kind once, in the given order, with what was found, what to do and where to read on. */
+/** Renders findings as text, grouped by kind in the given order, with details, advice and a documentation link. */
 export function renderFindings(findings: readonly Finding[], unfolded = false): readonly string[] {
   const kinds = Map.groupBy(findings, ({ severity, code }) => `${severity} ${code}`);
   return [...kinds.values()].flatMap((kind) => renderKind(kind, unfolded));

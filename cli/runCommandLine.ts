@@ -16,12 +16,12 @@ import { VisibleTerminal } from "./VisibleTerminal.ts";
 import { visibleLine } from "./visibleText.ts";
 
 /** What `completion --help` prints. */
-const completionHelp = `Complete commands and options in bash, zsh and fish, by kubectl's own completion.
+const completionHelp = `Complete commands and options in bash, zsh and fish, through kubectl's completion.
 
 Usage: kubectl stellar-peers completion > ~/.local/bin/kubectl_complete-stellar_peers
        chmod +x ~/.local/bin/kubectl_complete-stellar_peers
 
-kubectl 1.26 or later runs this file, wherever it stands in your PATH. Its own completion must be on: see
+kubectl 1.26 or later runs this file from any directory in your PATH. Completion for kubectl must be enabled: see
 "kubectl completion --help".
 `;
 
@@ -34,8 +34,8 @@ exec kubectl-stellar_peers __complete "$@"
 const [noFiles, files] = [":4", ":0"];
 
 /**
- * What can stand in the place of the last word, in the notation of cobra, which kubectl is made with: a line for each,
- * then whether file names may come, too.
+ * Completions for the last word, in the format of cobra, which kubectl uses: one per line, followed by a directive that
+ * says whether to complete file names.
  */
 function completeWords(words: readonly string[], commands: readonly Command[]): string {
   const [name, ...rest] = words;
@@ -74,27 +74,27 @@ const commands: readonly Command[] = [
 const width = Math.max(...commands.map(({ name }) => name.length));
 
 /** What `--help` prints without a command. */
-const overview = `Validators of a Stellar network that find each other: for people and pipelines.
+const overview = `Inspect and manage peer discovery for Stellar validators.
 
 Usage: kubectl stellar-peers COMMAND [OPTIONS]
 
 Commands:
 ${commands.map(({ name, summary }) => `  ${name.padEnd(width)}  ${summary}`).join("\n")}
 
-"help COMMAND" or "COMMAND --help" says more about one of them. Colors end with NO_COLOR=1.
+"help COMMAND" or "COMMAND --help" shows the details of a command. NO_COLOR=1 disables colors.
 
-Exit codes: 0 done, 1 failed or something is wrong, 2 wrong usage, 3 unknown: you may not read everything.
+Exit codes: 0 done, 1 failed or something is wrong, 2 wrong usage, 3 unknown: some data could not be read.
 `;
 
 function advice({ status }: ApiError): string {
   if (status === 401) return "sign in again, or choose another file with --kubeconfig";
-  if (status === 403) return "run this as a user with that right, or ask for it";
+  if (status === 403) return "run this as a user with that permission, or ask for it";
   if (status === 404) return "check the name and the namespace";
   if (status === 0) return "check that the API server can be reached: kubectl cluster-info";
   return "try again";
 }
 
-/** What went wrong and what to do next, a sentence for each mistake. */
+/** What went wrong and what to do next, one sentence per error. */
 function describeFailure(error: unknown): readonly string[] {
   if (error instanceof ConfigurationError) return error.problems;
   if (error instanceof ApiError) return [`the API server: ${error.message}; ${advice(error)}`];
@@ -111,17 +111,17 @@ function print(terminal: Terminal, text: string): undefined {
 
 function findCommand(name: string | undefined): Command {
   const names = commands.map((command) => command.name);
-  if (name === undefined) throw new UsageError(`no command is given; there are ${names.join(", ")}`);
+  if (name === undefined) throw new UsageError(`no command given; the commands are ${names.join(", ")}`);
   const command = commands.find((one) => one.name === name);
   if (command) return command;
-  const hint = suggest(name, names) || `; there are ${names.join(", ")}`;
+  const hint = suggest(name, names) || `; the commands are ${names.join(", ")}`;
   throw new UsageError(`there is no command ${JSON.stringify(name)}${hint}`);
 }
 
-/** Options of a cluster that people put before the command, as with kubectl; each takes a value. */
+/** Cluster options that may precede the command, as in kubectl. Each takes a value. */
 const leading = /^(--(as|context|kubeconfig|namespace)|-n)$/;
 
-/** The command first, then all options. */
+/** Moves the command before all options. */
 function reorder(args: readonly string[]): readonly string[] {
   let at = 0;
   while (args[at]?.startsWith("-")) at += leading.test(args[at] ?? "") ? 2 : 1;
@@ -150,7 +150,7 @@ export async function runCommandLine(args: readonly string[], unguarded: Termina
     return (await dispatch(args, terminal)) ?? exitCodes.ended;
   } catch (error) {
     for (const line of describeFailure(error)) terminal.stderr(`error: ${visibleLine(line)}\n`);
-    if (error instanceof UsageError) terminal.stderr("Use --help for what can be given.\n");
+    if (error instanceof UsageError) terminal.stderr("Use --help for usage.\n");
     const isUsage = error instanceof UsageError || error instanceof ConfigurationError;
     return isUsage ? exitCodes.wrongConfiguration : exitCodes.failed;
   }

@@ -13,9 +13,9 @@ const versionHelp = `Show the versions of this program, of the webhook and of th
 
 Usage: kubectl stellar-peers version [--client] [OPTIONS]
 
-      --client                Only this program's.
+      --client                Show only this program's version.
 ${clusterHelp}
-  -o, --output json|yaml      For programs.
+  -o, --output json|yaml      Machine-readable output.
 `;
 
 const options = {
@@ -26,7 +26,7 @@ const options = {
 
 interface Versions {
   readonly client: string;
-  /** By `NAMESPACE/NAME`; absent where the user may not read them. */
+  /** By `NAMESPACE/NAME`. Absent if the user is not allowed to read them. */
   readonly webhooks?: Readonly<Record<string, string>>;
   /** How many pods have an agent of each version. */
   readonly agents?: Readonly<Record<string, number>>;
@@ -59,7 +59,7 @@ function renderVersions({ client, webhooks, agents }: Versions): string {
   const describe = (
     found: Readonly<Record<string, unknown>> | undefined,
     to: (entry: [string, unknown]) => string,
-  ) => (found ? Object.entries(found).map(to).join(", ") || "none" : "unknown: you may not read it");
+  ) => (found ? Object.entries(found).map(to).join(", ") || "none" : "unknown: access denied");
   return [
     `client   ${client}`,
     `webhook  ${describe(webhooks, ([name, one]) => `${String(one)} (${name})`)}`,
@@ -90,7 +90,7 @@ async function run(args: readonly string[], terminal: Terminal): Promise<undefin
   }
 }
 
-/** `version`: of client, webhook and agents. */
+/** `version`: the client, webhook and agent versions. */
 export const versionCommand: Command = {
   name: "version",
   summary: "Show the versions of this program, of the webhook and of the agents.",

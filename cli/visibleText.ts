@@ -1,11 +1,11 @@
 /**
- * What a terminal, a browser or an editor acts on instead of showing it (Unicode's Cc, Cf, Zl, Zp and Cs): C0 and C1
- * with the escape that begins a sequence, marks that turn the direction of text, what has no width, line and paragraph
- * separators, halves of surrogate pairs.
+ * Characters that a terminal, browser or editor interprets instead of displaying (Unicode's Cc, Cf, Zl, Zp and Cs): C0
+ * and C1 controls including escape, directional marks, zero-width characters, line and paragraph separators, and lone
+ * surrogates.
  */
 const unseen = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Cs}]/gu;
 
-/** As JSON writes it, so that JSON stays JSON. */
+/** Uses JSON's escape syntax, so that JSON stays valid. */
 function escape(character: string): string {
   return Array.from(
     { length: character.length },
@@ -13,12 +13,12 @@ function escape(character: string): string {
   ).join("");
 }
 
-/** Text from elsewhere as a part of a line: nothing in it ends the line or does anything to what is around it. */
+/** Escapes untrusted text, so that it can't end the line or affect the text around it. */
 export function visibleLine(text: string): string {
   return text.replaceAll(unseen, escape);
 }
 
-/** Lines of text, or JSON: line ends and tabs stay. */
+/** Escapes multiline text or JSON, but keeps newlines and tabs. */
 export function visibleText(text: string): string {
   return text.replaceAll(unseen, (character) =>
     character === "\n" || character === "\t" ? character : escape(character),

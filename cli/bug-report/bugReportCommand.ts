@@ -17,16 +17,16 @@ import { namesIn, nameReplacer, withoutSecrets } from "./redact.ts";
 import { tarArchive } from "./tarArchive.ts";
 
 /** What `bug-report --help` prints. */
-const bugReportHelp = `Write one archive with all that a bug report needs: versions, status, settings, Events and logs.
+const bugReportHelp = `Write one archive with everything a bug report needs: versions, status, settings, Events and logs.
 
 Usage: kubectl stellar-peers bug-report [--replace-names] [OPTIONS]
 
-      --file FILE.tar.gz      Where to (default: stellar-peers-bug-report.tar.gz).
+      --file FILE.tar.gz      Output file (default: stellar-peers-bug-report.tar.gz).
       --replace-names         Replace names of namespaces, pods, validators and nodes, and IP addresses.
 ${clusterHelp}
 
-It holds no Secrets and no environment of your pods; what looks like a key or a token in a log is taken out. Look through
-it before you publish it.
+The archive contains no Secrets and none of your pods' environment variables. Anything in a log that looks like a key or
+a token is removed. Review the archive before you publish it.
 `;
 
 const options = {
@@ -35,7 +35,7 @@ const options = {
   "replace-names": { type: "boolean" },
 } as const;
 
-/** Pods whose logs are taken. */
+/** Maximum number of agents whose logs are collected. */
 const mostPods = 50;
 
 /** Pods of the webhook's Deployments. */
@@ -76,10 +76,10 @@ interface LoggingPod {
   readonly container: string;
 }
 
-/** Of each log. Lines have a few hundred bytes, but any pod may write long ones. */
+/** Limits for each log. Lines are usually a few hundred bytes, but any pod can write longer lines. */
 const most = { tailLines: "1000", limitBytes: String(2 * 1024 * 1024) };
 
-/** The last lines of a pod's log, and why it ends early if it does. */
+/** The last lines of a pod's log, followed by the error if reading fails. */
 export async function readPodLog(
   api: Pick<ClusterApi, "lines">,
   { container, ...address }: LoggingPod,
@@ -109,7 +109,7 @@ function json(data: unknown): string {
   return `${JSON.stringify(data, null, 2)}\n`;
 }
 
-/** The archive's files, and the names in them that others could recognize. */
+/** The archive's files, and the identifying names in them. */
 async function collect(api: ClusterApi, observation: StatusObservation, signal: AbortSignal) {
   const status = assessStatus(observation);
   const files = new Map([
@@ -140,7 +140,7 @@ async function collect(api: ClusterApi, observation: StatusObservation, signal: 
 async function run(args: readonly string[], terminal: Terminal): Promise<undefined> {
   const { values, positionals } = parseOptions(args, options);
   if (positionals.length > 0)
-    throw new UsageError(`${positionals.join(" ")}: the archive is named with --file`);
+    throw new UsageError(`${positionals.join(" ")}: use --file to name the archive`);
   const { api } = openCluster(values, terminal);
   const signal = terminal.interrupted();
   try {
@@ -153,7 +153,7 @@ async function run(args: readonly string[], terminal: Terminal): Promise<undefin
     ]);
     const seconds = Math.floor(observation.now / 1000);
     await writeFile(values.file, tarArchive(new Map(files), { seconds }));
-    terminal.stdout(`${values.file}: ${files.length} files; look through it before you publish it\n`);
+    terminal.stdout(`${values.file}: ${files.length} files; review it before you publish it\n`);
   } catch (error) {
     if (error instanceof Error && "syscall" in error && "path" in error)
       throw new CommandError(`can't write ${values.file}: ${error.message}`);
@@ -163,7 +163,7 @@ async function run(args: readonly string[], terminal: Terminal): Promise<undefin
   }
 }
 
-/** `bug-report`: one archive for those who look into a fault. */
+/** `bug-report`: collects troubleshooting data in one archive. */
 export const bugReportCommand: Command = {
   name: "bug-report",
   summary: "Write one archive with versions, status, settings, Events and logs.",

@@ -6,17 +6,17 @@ import type { StatusObservation } from "../status/observeStatus.ts";
 import { readList } from "../status/readList.ts";
 
 /**
- * A secret seed of Stellar (strkey), a JSON Web Token, and a password in an address. Pods write what they like into
- * their logs, so each part of a line is tried once.
+ * Matches a Stellar secret seed (strkey), a JSON Web Token, or a password in a URL. Pods can log anything, so the
+ * pattern tries each part of a line only once.
  */
 const secrets = /\bS[A-Z2-7]{55}\b|\beyJ[\w.-]+|(?<=:\/\/)[^\s/@":]*:[^\s/@"]+(?=@)/g;
 
 const ipv4 = /\b(?:\d{1,3}\.){3}\d{1,3}\b/g;
 
-/** What may be an IPv6 address, with a port or a sentence's punctuation after it. Times look alike. */
+/** A possible IPv6 address, including a trailing port or punctuation. Also matches times of day. */
 const ipv6 = /(?<![\w.:])(?:[\da-f]{0,4}:){2}[\da-f:.]{0,60}/gi;
 
-/** Takes out what looks like a secret, wherever it comes from. */
+/** Removes anything that looks like a secret. */
 export function withoutSecrets(text: string): string {
   return text.replaceAll(secrets, "(secret)");
 }
@@ -29,8 +29,8 @@ function claimsOf(spec: unknown): readonly unknown[] {
 }
 
 /**
- * Names by which others could know the cluster: those of namespaces, validators, pods, nodes, and what pods belong to or
- * mount. `others` are pods besides the validators, and `events` name more of all these.
+ * Names that could identify the cluster: namespaces, validators, pods, nodes, and the pods' owners and claims. `others`
+ * are pods besides the validators. `events` supply further names.
  */
 export function namesIn(
   observation: StatusObservation,
@@ -58,7 +58,7 @@ export function namesIn(
       ...events.map(({ source }) => source?.host),
       ...about("Node"),
     ],
-    // All but this project's own objects, whose names everybody knows.
+    // Excludes this project's own objects, whose names are public.
     object: [
       ...pods.flatMap(({ metadata }) => (metadata.ownerReferences ?? []).map(({ name }) => name)),
       ...pods.flatMap(({ spec }) => claimsOf(spec)),
@@ -74,7 +74,7 @@ export function namesIn(
   return names;
 }
 
-/** Replaces names and IP addresses by the same stand-ins in every text. */
+/** Replaces names and IP addresses with placeholders that are consistent across texts. */
 export function nameReplacer(names: ReadonlyMap<string, string>): (text: string) => string {
   const longestFirst = [...names.keys()].toSorted((a, b) => b.length - a.length);
   const escaped = longestFirst.map((name) => name.replaceAll(/[.*+?^${}()|[\]\\]/g, "\\$&"));
@@ -85,7 +85,7 @@ export function nameReplacer(names: ReadonlyMap<string, string>): (text: string)
     known.set(address, name);
     return name;
   };
-  /** The longest part before a colon or full stop that is an address. */
+  /** Replaces the longest prefix, up to a colon or period, that is an address. */
   const standInStart = (text: string): string => {
     for (
       let end = text.length;

@@ -7,13 +7,13 @@ function field(text: string, length: number): string {
 }
 
 interface TarOptions {
-  /** When the files were written, since 1970. */
+  /** Modification time of the files, as Unix time. */
   readonly seconds: number;
-  /** Names of files that can be executed. */
+  /** Names of executable files. */
   readonly programs?: ReadonlySet<string>;
 }
 
-/** A header of POSIX's ustar. Names have at most 100 bytes. */
+/** A POSIX ustar header. Names are limited to 100 bytes. */
 function header(name: string, size: number, { seconds, programs }: TarOptions): Buffer {
   const octal = (value: number, length: number): string => `${value.toString(8).padStart(length - 1, "0")}\0`;
   const mode = programs?.has(name) ? 0o755 : 0o644;

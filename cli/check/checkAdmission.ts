@@ -43,7 +43,7 @@ function plainPod(namespace: string): KubeObject {
   } as KubeObject;
 }
 
-/** A pod of the cluster as a new one: without its node, and without debuggers, which no new pod may have. */
+/** Copies an existing pod without its node name and its ephemeral containers, which new pods can't have. */
 function copyPod(pod: KubeObject & { readonly spec?: object }): KubeObject {
   const { namespace, labels: own, annotations, ownerReferences } = pod.metadata;
   return {
@@ -54,24 +54,24 @@ function copyPod(pod: KubeObject & { readonly spec?: object }): KubeObject {
   } as KubeObject;
 }
 
-/** The same pod, to which a webhook that is there already adds no agent. */
+/** Labels the pod so that an installed webhook does not inject it. */
 function withoutAgent(pod: KubeObject): KubeObject {
   const own = { ...pod.metadata.labels, [labels.injection]: "disabled" };
   return { ...pod, metadata: { ...pod.metadata, labels: own } };
 }
 
-/** A cluster before the chart is installed, and a namespace with validators, or for them. */
+/** The cluster to check before installation, and the namespace for its validators. */
 export interface Site {
   readonly api: ClusterApi;
   readonly namespace: string;
   readonly options: CallOptions;
-  /** As the chart will have it; absent: that of a release in the cluster. */
+  /** The image that the chart will use. Defaults to the image of an installed release. */
   readonly agentImage?: string | undefined;
 }
 
 /**
- * What the server says against an object; undefined: nothing, or only that a quota is used up. Quotas come last in
- * admission (kubeapiserver/options/plugins.go, AllOrderedPlugins), so everything else has accepted it.
+ * The error from a dry run; undefined if the object passes or only exceeds a quota. Quotas come last in admission
+ * (kubeapiserver/options/plugins.go, AllOrderedPlugins), so every other plugin has accepted it.
  */
 async function refusal({ api, options }: Site, object: KubeObject): Promise<ApiError | undefined> {
   try {
@@ -84,8 +84,8 @@ async function refusal({ api, options }: Site, object: KubeObject): Promise<ApiE
 }
 
 /**
- * The settings of a release that is there. Where nothing names the agent's image, it is the pod's own, whose registry
- * the policies allow.
+ * The settings of an installed release. The agent's image defaults to the pod's own image, whose registry the policies
+ * allow.
  */
 async function readSettings({ api, options, agentImage }: Site, pod: KubeObject): Promise<InjectionSettings> {
   const installation = chooseInstallation(await observeInstallations(api, options.signal), {});
@@ -107,7 +107,7 @@ async function findValidators({ api, namespace, options }: Site): Promise<readon
   return pods.filter((pod) => planInjection(pod, context).action === "inject");
 }
 
-/** What quotas lack for so many agents. Quotas with scopes are left out. */
+/** Finds quotas with too little left for `count` agents. Ignores scoped quotas. */
 function findShortQuotas(
   quotas: readonly ResourceQuota[],
   agent: ResourceDemand,
@@ -126,7 +126,7 @@ function findShortQuotas(
   );
 }
 
-/** What stands in the way of agents in `count` pods like this one, which the server accepts without one. */
+/** Finds obstacles to injecting `count` pods like `pod`, which the server accepts without an agent. */
 async function checkAgents(site: Site, pod: KubeObject, count: number): Promise<readonly Finding[]> {
   const { api, namespace, options } = site;
   const where = `pods in namespace ${namespace}`;
@@ -138,7 +138,7 @@ async function checkAgents(site: Site, pod: KubeObject, count: number): Promise<
     serverMinor,
     namespace,
     source: "the pod of this check",
-    // What is left of them is compared with all agents, as the copied pod uses quota that no restart needs.
+    // Ignore usage: the copy takes quota that a restart would not. The remainder is checked for all agents below.
     limits: new Map([[namespace, { ranges, quotas: quotas.map((quota) => ({ ...quota, used: {} })) }]]),
   });
   const [decision] = reports.map((report) => report.decision);
@@ -157,14 +157,14 @@ async function checkAgents(site: Site, pod: KubeObject, count: number): Promise<
 }
 
 /**
- * Admission itself says whether policies, Pod Security and LimitRanges let a pod with an agent pass: a copy of a
- * validator's, else a plain one. What it refuses without an agent, too, says nothing of agents.
+ * Uses a dry run to check whether policies, Pod Security and LimitRanges admit a pod with an agent. Tries a copy of a
+ * validator's pod, then a plain pod. A pod that is also rejected without an agent proves nothing.
  */
 export async function checkAdmission(site: Site): Promise<readonly Finding[]> {
   const { api, namespace, options } = site;
   const where = `pods in namespace ${namespace}`;
   if (!(await api.may({ verb: "create", group: "", resource: "pods", namespace }, options))) {
-    const detail = "you may not create any, so the server can't be asked what it says to one";
+    const detail = "you lack permission to create pods, so a dry run is not possible";
     return [{ ...notVisible(where, detail), action: "run this as a user who may create pods there" }];
   }
   const validators = await findValidators(site);
@@ -186,7 +186,7 @@ export async function checkAdmission(site: Site): Promise<readonly Finding[]> {
       },
     ];
   }
-  const detail = `the server refuses one without an agent, too: ${first?.message}`;
+  const detail = `the server refuses a pod even without an agent: ${first?.message}`;
   const action =
     validators.length > 0
       ? "change the policy or the validators: as they are, they can't restart"

@@ -12,22 +12,22 @@ import { observeStatus } from "../status/observeStatus.ts";
 import { type Check, preChecks } from "./preChecks.ts";
 
 /** What `check --help` prints. */
-const checkHelp = `Check whether a cluster is ready for the chart, or whether an installed one works.
+const checkHelp = `Check whether a cluster is ready for the chart, or whether an installation works.
 
 Usage: kubectl stellar-peers check --pre [-n NAMESPACE] [--image IMAGE] [OPTIONS]
        kubectl stellar-peers check [-n NAMESPACE] [--wait 5m] [OPTIONS]
 
-      --pre                   Before the chart is installed: your rights, the server's version, other releases, and what
-                              stands in the way of agents in NAMESPACE: policies, limits, quotas, NetworkPolicies, ports.
+      --pre                   Check before installing: your permissions, the server's version, other releases, and
+                              obstacles to agents in NAMESPACE: policies, limits, quotas, NetworkPolicies, ports.
       --image IMAGE           With --pre: the agent's image, for policies that allow only some registries.
-      --wait DURATION         Until all is well, for this long at most, such as 5m.
+      --wait DURATION         Wait up to this long for the checks to pass, such as 5m.
   -n, --namespace NAMESPACE   Where validators are, or will be (default: the current context's with --pre, else all).
 ${clusterHelp}
-  -o, --output json|yaml      For programs.
+  -o, --output json|yaml      Machine-readable output.
 
-This changes nothing: the API server judges a pod with an agent in a dry run.
+This changes nothing: the API server validates a pod with an agent in a dry run.
 
-Exit codes: 0 all is well, 1 something is wrong, 3 nothing wrong was found, but you may not read everything.
+Exit codes: 0 all is well, 1 something is wrong, 3 nothing wrong was found, but some data could not be read.
 `;
 
 const options = {
@@ -39,7 +39,7 @@ const options = {
   wait: { type: "string" },
 } as const;
 
-/** Milliseconds from one look to the next. */
+/** Polling interval in milliseconds. */
 const pause = 2_000;
 
 function readWait(given: string | undefined): number {
@@ -72,7 +72,7 @@ function renderChecks(checks: readonly Check[]): string {
   return `${lines.join("\n")}\n`;
 }
 
-/** Looks again until all is well or the time is over; a server that does not answer meanwhile is no end. */
+/** Polls until nothing is wrong or the wait times out. Retries after transient API errors. */
 async function waitFor(look: () => Promise<readonly Check[]>, wait: number, signal: AbortSignal) {
   const end = systemClock.monotonic() + wait;
   for (;;) {
@@ -89,7 +89,7 @@ async function waitFor(look: () => Promise<readonly Check[]>, wait: number, sign
 
 async function run(args: readonly string[], terminal: Terminal): Promise<number> {
   const { values, positionals } = parseOptions(args, options);
-  if (positionals.length > 0) throw new UsageError(`${positionals.join(" ")}: a namespace is given with -n`);
+  if (positionals.length > 0) throw new UsageError(`${positionals.join(" ")}: use -n to specify a namespace`);
   if (values.image !== undefined && !values.pre) throw new UsageError("--image is for --pre only");
   const [format, wait] = [readOutputFormat(values.output), readWait(values.wait)];
   const cluster = openCluster(values, terminal);
@@ -116,7 +116,7 @@ async function run(args: readonly string[], terminal: Terminal): Promise<number>
 /** `check`: before and after the chart is installed. */
 export const checkCommand: Command = {
   name: "check",
-  summary: "Check whether a cluster is ready for the chart, or whether an installed one works.",
+  summary: "Check whether a cluster is ready for the chart, or whether an installation works.",
   help: checkHelp,
   options,
   run,

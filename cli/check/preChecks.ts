@@ -7,7 +7,7 @@ import { observe } from "../cluster/observe.ts";
 import { type Finding, notVisible } from "../Finding.ts";
 import { checkAdmission, type Site } from "./checkAdmission.ts";
 
-/** One thing that was looked at; all is well with it where nothing was found. */
+/** The result of one check. No findings means that it passed. */
 export interface Check {
   readonly name: string;
   readonly findings: readonly Finding[];
@@ -25,7 +25,7 @@ async function checkServer({ api, options }: Site): Promise<readonly Finding[]> 
 
 const rbac = "rbac.authorization.k8s.io";
 
-/** What the chart consists of, by group. */
+/** The resources that the chart creates, with their API groups. */
 const created: readonly (readonly [group: string, resource: string])[] = [
   ["", "namespaces"],
   ["", "serviceaccounts"],
@@ -49,7 +49,7 @@ async function checkRights({ api, options }: Site): Promise<readonly Finding[]> 
     {
       severity: "problem",
       code: "install-forbidden",
-      detail: `you may not create ${missing.join(", ")}`,
+      detail: `you lack permission to create ${missing.join(", ")}`,
       action,
     },
   ];
@@ -62,15 +62,15 @@ async function checkInstallations({ api, options }: Site): Promise<readonly Find
     ({ configuration }) => configuration.metadata.name,
   );
   if (names.length === 0) return [];
-  const action = "upgrade that release instead, or give each a namespaceSelector of its own";
-  return [{ severity: "warning", code: "installed-already", detail: `there is ${names.join(", ")}`, action }];
+  const action = "upgrade that release instead, or give each its own namespaceSelector";
+  return [{ severity: "warning", code: "installed-already", detail: `found ${names.join(", ")}`, action }];
 }
 
 type EgressRule = Wire<V1NetworkPolicyEgressRule>;
 
 /**
- * The chart's provisioner.networkPolicy.apiPorts: that of the Service `kubernetes`, and that behind it, which most network
- * plugins compare.
+ * The chart's provisioner.networkPolicy.apiPorts: the port of the Service `kubernetes`, and its target port, which most
+ * network plugins match on.
  */
 const apiPorts = [443, 6443];
 
@@ -84,12 +84,12 @@ function opens(wanted: number, { ports = [], to = [] }: EgressRule): boolean {
   });
 }
 
-/** Whether agents can reach the API server, wherever that is. */
+/** Whether agents can reach the API server at any address. */
 function letsAgentsOut(rules: readonly EgressRule[]): boolean {
   return apiPorts.every((port) => rules.some((rule) => opens(port, rule)));
 }
 
-/** Policies that name where pods may connect: agents need the API server, which is rarely among that. */
+/** Finds policies that limit egress. Agents need the API server, which such policies rarely allow. */
 async function checkNetwork({ api, namespace, options }: Site): Promise<readonly Finding[]> {
   const collection = { apiVersion: "networking.k8s.io/v1", kind: "NetworkPolicy", namespace };
   const found = await observe(api.list<NetworkPolicy>(collection, options));
@@ -135,11 +135,11 @@ async function checkPorts({ api, namespace, options }: Site): Promise<readonly F
     });
 }
 
-/** All that can be known before the chart is installed. Nothing is changed. */
+/** Runs every check that is possible before the chart is installed. Changes nothing. */
 export async function preChecks(site: Site): Promise<readonly Check[]> {
   const checks = {
     "the API server's version": checkServer,
-    "your rights to install the chart": checkRights,
+    "your permissions to install the chart": checkRights,
     "other releases of the chart": checkInstallations,
     [`policies, limits and quotas of namespace ${site.namespace}`]: checkAdmission,
     [`NetworkPolicies of namespace ${site.namespace}`]: checkNetwork,

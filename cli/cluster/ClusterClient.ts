@@ -29,7 +29,7 @@ interface ClientRequest {
   /** Makes it a POST, or a server-side apply. */
   readonly body?: unknown;
   readonly applies?: boolean;
-  /** Of the answer; by default those for an API server's own. */
+  /** Size limits for the response. The defaults suit responses from the API server itself. */
   readonly bounds?: AnswerBounds;
 }
 
@@ -38,8 +38,8 @@ const usualDeadline = 10_000;
 const usualBounds: AnswerBounds = { bytes: 256 * 1024 * 1024, values: Infinity };
 
 /**
- * For what a pod answers, which may be anything. An agent whose Core reaches none of 4,120 validators, the most that a
- * list holds, says 1.4 MiB with 33,000 values.
+ * Limits for responses from pods, which can return anything. An agent whose Core reaches none of 4,120 validators, the
+ * most that a list holds, returns 1.4 MiB with 33,000 values.
  */
 const podBounds: AnswerBounds = { bytes: 2 * 1024 * 1024, values: 50_000 };
 
@@ -53,7 +53,6 @@ interface ResourceAttributes {
   readonly namespace?: string;
 }
 
-/** A pod, and a port of it. */
 export interface PodPort {
   readonly namespace: string;
   readonly name: string;
@@ -61,8 +60,8 @@ export interface PodPort {
 }
 
 /**
- * What the commands ask of an API server, over client-node's connection: with its proxies, certificates and plugins.
- * Only apply() writes. Each call ends with its signal or its deadline and rejects with an ApiError.
+ * The commands' API client. It uses client-node's connection, including its proxies, certificates and plugins. Only
+ * apply() writes. Each call stops at its signal or its deadline. Failed calls reject with an ApiError.
  */
 export class ClusterClient {
   readonly #access: ClusterAccess;
@@ -104,7 +103,7 @@ export class ClusterClient {
     return this.json({ path: `${resourcePath(pod)}${path}`, bounds: podBounds }, options);
   }
 
-  /** `minor` of the API server's version: 37 for 1.37, also where it calls itself `37+`. */
+  /** The API server's minor version: 37 for 1.37, even if the server reports `37+`. */
   async minorVersion(options: CallOptions): Promise<number> {
     const { minor = "" } = (await this.json({ path: "/version" }, options)) as { readonly minor?: string };
     const number = Number.parseInt(minor, 10);
@@ -112,7 +111,7 @@ export class ClusterClient {
     throw new ApiError({ status: 0, reason: "InvalidAnswer", message: "/version has no minor version" });
   }
 
-  /** Whether the user has a right (authorization.k8s.io/v1 SelfSubjectAccessReview). */
+  /** Whether the user has a permission (authorization.k8s.io/v1 SelfSubjectAccessReview). */
   async may(resourceAttributes: ResourceAttributes, options: CallOptions): Promise<boolean> {
     const apiVersion = "authorization.k8s.io/v1";
     const body = { apiVersion, kind: "SelfSubjectAccessReview", spec: { resourceAttributes } };
@@ -123,14 +122,14 @@ export class ClusterClient {
     return status.allowed;
   }
 
-  /** Has the server judge an object as if it were created; nothing is stored. Rejects with what it says against it. */
+  /** Creates an object in a dry run, which stores nothing. Rejects with the server's error. */
   async tryCreate(object: KubeObject, options: CallOptions): Promise<void> {
     const { apiVersion, kind, metadata } = object;
     const path = resourcePath({ apiVersion, kind, namespace: metadata.namespace });
     await this.json({ path, query: { dryRun: "All" }, body: object }, options);
   }
 
-  /** Creates the object or changes these fields of it (server-side apply). */
+  /** Creates the object or updates the given fields (server-side apply). */
   async apply(object: KubeObject, options: CallOptions): Promise<void> {
     const { apiVersion, kind, metadata } = object;
     const path = resourcePath({ apiVersion, kind, namespace: metadata.namespace, name: metadata.name });
@@ -153,7 +152,7 @@ export class ClusterClient {
     );
   }
 
-  /** The lines of an answer that may go on for long, until it or the signal ends. */
+  /** Yields the lines of a streaming response until it ends or the signal aborts. */
   async *lines(request: ClientRequest, signal: AbortSignal): AsyncGenerator<string> {
     const connection = await this.#connect();
     const { body } = await this.#guard(signal, () => this.#exchange(request, { ...connection, signal }));
@@ -165,17 +164,17 @@ export class ClusterClient {
     }
   }
 
-  /** Ends the connections. */
+  /** Closes the connections. */
   close(): void {
     this.#agent?.destroy();
   }
 
-  /** No part of any deadline: the user of a credential plugin may have to sign in. */
+  /** Does not count toward any deadline, because a credential plugin may wait for the user to sign in. */
   async #connect(): Promise<https.RequestOptions> {
     const connection: https.RequestOptions = {};
     const { config, headers } = this.#access;
     await config.applyToHTTPSOptions(connection);
-    // A token's file may end with a newline, which client-node leaves.
+    // A token file may end with a newline, which client-node does not trim.
     const all = Object.entries({ ...(connection.headers as typeof headers), ...headers });
     connection.headers = Object.fromEntries(
       all.map(([name, value]) => [name, typeof value === "string" ? value.trim() : [...value]]),

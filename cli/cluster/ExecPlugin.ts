@@ -20,7 +20,7 @@ export interface ExecConfig {
   readonly interactiveMode?: string;
 }
 
-/** A cluster with what its kubeconfig has for plugins: the extension `client.authentication.k8s.io/exec`. */
+/** A cluster with its plugin configuration: the kubeconfig extension `client.authentication.k8s.io/exec`. */
 export interface PluginCluster extends Cluster {
   readonly pluginConfig?: unknown;
 }
@@ -37,10 +37,10 @@ interface ExecCredential {
 /** The user can't sign in now; a later attempt may succeed. */
 export class SignInError extends CommandError {}
 
-/** Milliseconds for a plugin that can't ask the user: long enough to sign in with a browser. */
+/** Timeout in milliseconds for a non-interactive plugin: long enough to sign in with a browser. */
 const patience = 120_000;
 
-/** What kubectl tells plugins of the cluster (ConfigToExecCluster in client-go's rest/exec.go). */
+/** The cluster information that kubectl passes to plugins (ConfigToExecCluster in client-go's rest/exec.go). */
 function describeCluster(cluster: PluginCluster): object {
   const { server, caData, caFile, skipTLSVerify, tlsServerName, proxyUrl, pluginConfig } = cluster;
   return {
@@ -63,8 +63,8 @@ interface PluginOptions {
 }
 
 /**
- * A kubeconfig's credential plugin, run as kubectl runs it: client-node's own sets no KUBERNETES_EXEC_INFO, which
- * plugins demand, and leaves standard input open, on which they wait.
+ * Runs a kubeconfig's credential plugin as kubectl does. client-node does not set KUBERNETES_EXEC_INFO, which plugins
+ * require, and leaves standard input open, which makes them hang.
  */
 export class ExecPlugin implements Authenticator {
   readonly #options: PluginOptions;
@@ -95,7 +95,7 @@ export class ExecPlugin implements Authenticator {
     this.#credential = undefined;
   }
 
-  /** One run for all requests; after a failure, the next request tries again. */
+  /** All requests share one run. After a failure, the next request retries. */
   #current(): Promise<ExecCredential> {
     if (this.#credential) return this.#credential;
     const running = this.#run();
@@ -104,7 +104,7 @@ export class ExecPlugin implements Authenticator {
     return running;
   }
 
-  /** Unless another request has replaced it already. */
+  /** Drops the credential, unless another request has already replaced it. */
   #forget(credential: Promise<ExecCredential>): void {
     if (this.#credential === credential) this.#credential = undefined;
   }
@@ -121,19 +121,19 @@ export class ExecPlugin implements Authenticator {
     const { command, args, env, installHint = "", interactiveMode } = exec;
     if (interactiveMode === "Always" && !answers)
       throw new SignInError(
-        `the kubeconfig's credential plugin ${command} must ask you: run this in a terminal`,
+        `the kubeconfig's credential plugin ${command} needs your input: run this in a terminal`,
       );
     const isInteractive = answers && interactiveMode !== "Never";
     const own = Object.fromEntries((env ?? []).map(({ name, value }) => [name, value]));
     const child = spawn(command, [...(args ?? [])], {
       env: { ...environment, ...own, KUBERNETES_EXEC_INFO: this.#info(isInteractive) },
-      // What it says, such as where to sign in, is for the user.
+      // The user needs to see the plugin's messages, such as where to sign in.
       stdio: [isInteractive ? "inherit" : "ignore", "pipe", "inherit"],
       ...(isInteractive ? {} : { timeout: patience }),
     });
     try {
       const [output] = await Promise.all([text(child.stdout), once(child, "close")]);
-      if (child.exitCode !== 0) throw new Error(`it ended with ${child.exitCode ?? child.signalCode}`);
+      if (child.exitCode !== 0) throw new Error(`it exited with ${child.exitCode ?? child.signalCode}`);
       return JSON.parse(output) as ExecCredential;
     } catch (error) {
       const detail = error instanceof Error ? error.message : String(error);

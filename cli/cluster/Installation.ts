@@ -7,21 +7,21 @@ import type { ClusterApi } from "./openCluster.ts";
 
 /** One release of the chart in a cluster. */
 export interface Installation {
-  /** Where the API server injects; without a webhook, configuration and entry are the policy's. */
+  /** Set if the API server injects. Without a webhook, `configuration` and `entry` describe the policy. */
   readonly policy?: InjectionPolicy;
   readonly configuration: WebhookConfiguration;
-  /** The configuration's entry that is ours. */
+  /** Our entry in the configuration. */
   readonly entry: WebhookEntry;
-  /** Named like the Service that the entry calls. */
+  /** Has the same name as the Service that the entry calls. */
   readonly deployment: Observed<Deployment>;
 }
 
-/** Whether no webhook injects what the policy leaves out. */
+/** True if only the policy injects, with no webhook for the pods that it skips. */
 export function injectsByPolicyAlone({ entry, policy }: Installation): boolean {
   return entry.name === policy?.name;
 }
 
-/** The release whose webhook sees the pods of a namespace with these labels, else any. */
+/** The release that selects a namespace with these labels, or else the first release. */
 export function chooseInstallation(
   installations: Observed<readonly Installation[]>,
   labels: Readonly<Record<string, string>>,
@@ -30,7 +30,7 @@ export function chooseInstallation(
   return all.find(({ entry }) => matchesSelector(labels, entry.namespaceSelector)) ?? all[0];
 }
 
-/** The environment that a Deployment gives the webhook; empty where that can't be seen. */
+/** The webhook's environment variables; empty if its Deployment can't be read. */
 export function deployedVariables(
   installation: Installation | undefined,
 ): Readonly<Record<string, string | undefined>> {
@@ -41,8 +41,8 @@ export function deployedVariables(
 }
 
 /**
- * What a running webhook injects, read off its Deployment. Where that can't be seen, the chart's defaults, with a
- * version and an image of `unknown`.
+ * The injection settings from the webhook's Deployment. If it can't be read, returns the chart's defaults with version
+ * and image `unknown`.
  */
 export function deployedSettings(installation: Installation | undefined): InjectionSettings {
   const { settings: fallback } = parseInjectionSettings({ AGENT_IMAGE: "unknown" }, "unknown");
@@ -64,7 +64,7 @@ export function describeSelector({ matchLabels = {}, matchExpressions = [] }: La
   return [...pairs, ...expressions].join(", ");
 }
 
-/** The chart gives it this name whatever the release is called. */
+/** The chart uses this name regardless of the release name. */
 const entryName = "inject.peer-discovery.stellar.org";
 
 async function observeDeployment(
@@ -72,7 +72,7 @@ async function observeDeployment(
   { clientConfig: { service } }: WebhookEntry,
   signal: AbortSignal,
 ): Promise<Observed<Deployment>> {
-  if (!service) return { state: "unknown", detail: "the webhook is called by an address, not a Service" };
+  if (!service) return { state: "unknown", detail: "the webhook is called by URL, not through a Service" };
   const { namespace, name } = service;
   return observe(
     api.get<Deployment>({ apiVersion: "apps/v1", kind: "Deployment", namespace, name }, { signal }),
@@ -80,8 +80,8 @@ async function observeDeployment(
 }
 
 /**
- * Every release of the chart in the cluster, found by the entry in its webhook configuration, or by its policy. Unknown
- * if there may be one that can't be seen.
+ * Every release of the chart in the cluster, found by its webhook entry or its policy. Unknown if missing permissions
+ * may hide a release.
  */
 export async function observeInstallations(
   api: ClusterApi,

@@ -24,7 +24,7 @@ export class OidcToken implements Authenticator {
   readonly #clock: Pick<Clock, "now">;
   #token = "";
 
-  /** `readUser`: reads the kubeconfig again. */
+  /** `readUser` rereads the kubeconfig. */
   constructor(readUser: () => User, clock: Pick<Clock, "now">) {
     this.#readUser = readUser;
     this.#clock = clock;
@@ -49,7 +49,7 @@ export class OidcToken implements Authenticator {
     this.#token = readText(config?.["id-token"]) ?? "";
     if (this.#hasExpired())
       throw new SignInError(
-        `the ID token of user ${name} has expired; kubectl renews it: run kubectl get namespaces, then this again`,
+        `the ID token of user ${name} has expired; kubectl renews it: run kubectl get namespaces, then try again`,
       );
   }
 }

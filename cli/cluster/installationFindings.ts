@@ -4,7 +4,7 @@ import { type Installation, injectsByPolicyAlone } from "./Installation.ts";
 import type { Observed } from "./observe.ts";
 import type { InjectionPolicy } from "./observePolicies.ts";
 
-/** What keeps the API server from injecting by its policy. */
+/** Finds problems that keep the injection policy from working. */
 export function policyFindings({
   name,
   isBound,
@@ -12,7 +12,7 @@ export function policyFindings({
   typeWarnings,
 }: InjectionPolicy): readonly Finding[] {
   const found: Finding[] = [];
-  const action = "run helm upgrade with the same values: it brings back what is missing";
+  const action = "run helm upgrade with the same values: it restores the missing objects";
   if (!isBound)
     found.push({
       severity: "problem",
@@ -31,22 +31,22 @@ export function policyFindings({
     found.push({
       severity: "warning",
       code: "policy-type-warning",
-      detail: `the API server warns of the expressions of MutatingAdmissionPolicy ${name}: ${warning}`,
-      action: "upgrade the chart to a version for this Kubernetes",
+      detail: `the API server warns about the expressions of MutatingAdmissionPolicy ${name}: ${warning}`,
+      action: "upgrade the chart to a version that supports this Kubernetes version",
     });
   return found;
 }
 
 function deploymentFindings(installation: Installation): readonly Finding[] {
   const { configuration, entry, deployment } = installation;
-  // Where the API server injects, pods get their agent without it.
+  // If the API server injects, pods get their agent even without the Deployment.
   const severity = injectsByPolicyAlone(installation) ? "warning" : "problem";
   const { service } = entry.clientConfig;
   const { namespace, name } = service ?? { namespace: "", name: "" };
   const where = service
     ? `Deployment ${namespace}/${name}`
     : `MutatingWebhookConfiguration ${configuration.metadata.name ?? ""}`;
-  // A webhook that is called by its address has no Deployment to look at, whatever the user's rights.
+  // A webhook that is called by URL has no Deployment to read, regardless of the user's permissions.
   if (deployment.state === "unknown" && !service)
     return [{ severity: "note", code: "not-visible", detail: `${where}: ${deployment.detail}` }];
   if (deployment.state === "unknown") return [notVisible(where, deployment.detail)];
@@ -62,7 +62,7 @@ function deploymentFindings(installation: Installation): readonly Finding[] {
       severity: available === 0 ? severity : "warning",
       code: available === 0 ? "webhook-not-ready" : "webhook-degraded",
       detail: `${where}: ${available} of ${wanted} replicas are available`,
-      action: `look why: kubectl -n ${namespace} describe deployment ${name}; kubectl -n ${namespace} logs deployment/${name}`,
+      action: `find the cause: kubectl -n ${namespace} describe deployment ${name}; kubectl -n ${namespace} logs deployment/${name}`,
     },
   ];
 }
@@ -77,7 +77,7 @@ function installationFinding(installation: Installation): readonly Finding[] {
     severity: "problem",
     code: "ca-bundle-empty",
     detail: `clientConfig.caBundle is empty in MutatingWebhookConfiguration ${configuration.metadata.name ?? ""}`,
-    action: `the webhook writes it when it starts; look why it does not: ${logs}`,
+    action: `the webhook writes it when it starts; find out why it did not: ${logs}`,
   };
   return [finding, ...found];
 }
@@ -103,7 +103,7 @@ function labelsOf({ entry }: Installation): Readonly<Record<string, string>> {
   return entry.namespaceSelector?.matchLabels ?? {};
 }
 
-/** No namespace can fit both: they ask for different values of one label. */
+/** True if no namespace can match both releases, because they require different values for one label. */
 function areApart(one: Installation, other: Installation): boolean {
   const [first, second] = [labelsOf(one), labelsOf(other)];
   return Object.keys(first).some(
@@ -117,15 +117,16 @@ function describe({ configuration, entry }: Installation): string {
   return namespace === undefined ? name : `${name} in namespace ${namespace}`;
 }
 
-/** A namespace that holds two of them: they share the list and the Leases, and delete each other's copies. */
+/** Finds a namespace with two releases. They share the list and the Leases, and delete each other's copies. */
 function sharedNamespace(installations: readonly Installation[]): string | undefined {
   const namespaces = installations.flatMap(({ entry }) => entry.clientConfig.service?.namespace ?? []);
   return namespaces.find((namespace, index) => namespaces.indexOf(namespace) < index);
 }
 
 /**
- * Says so where there are several releases of the chart. A problem in one namespace. A warning where a namespace may fit
- * two of them: each pod then has the agent of whichever the API server calls first, and each namespace one list of two.
+ * Reports multiple releases of the chart. Two in one namespace are a problem. Overlapping namespace selectors are a
+ * warning: each pod gets its agent from the release that the API server calls first, and each namespace gets only one
+ * of the two lists.
  */
 export function sideBySideFindings(installations: readonly Installation[]): readonly Finding[] {
   if (installations.length < 2) return [];
@@ -135,7 +136,7 @@ export function sideBySideFindings(installations: readonly Installation[]): read
       {
         severity: "problem",
         code: "several-installations",
-        detail: `${installations.map(describe).join("; ")}; each needs a namespace of its own`,
+        detail: `${installations.map(describe).join("; ")}; each needs its own namespace`,
         action: `uninstall all but one release in namespace ${shared}`,
       },
     ];
@@ -148,9 +149,9 @@ export function sideBySideFindings(installations: readonly Installation[]): read
     {
       severity: "warning",
       code: "several-installations",
-      detail: `${detail}; a namespace may fit more than one of them`,
+      detail: `${detail}; a namespace may match more than one of them`,
       action:
-        "uninstall all but one, or give each a namespaceSelector of its own, with different values of one label",
+        "uninstall all but one, or give each its own namespaceSelector, with different values of one label",
     },
   ];
 }

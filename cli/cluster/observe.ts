@@ -6,15 +6,15 @@ import { readResourceQuota } from "../../webhook/inject/resources/ResourceQuota.
 import type { NamespaceLimits } from "../../webhook/inject/resources/findObstacles.ts";
 import type { ClusterApi } from "./openCluster.ts";
 
-/** What a look at the cluster brought: something, the knowledge that there is nothing, or no knowledge. */
+/** The result of a read: a value, a confirmed absence, or unknown. */
 export type Observed<T> =
   | { readonly state: "seen"; readonly value: T }
   | { readonly state: "absent" }
   | { readonly state: "unknown"; readonly detail: string };
 
 /**
- * What a call brought. A 404 is knowledge; a 403 is a lack of it that others needn't suffer from. Rejects on anything
- * else: then the cluster can't be asked at all.
+ * Maps a 404 to `absent` and a 403 to `unknown`, so that other reads can continue. Rejects on any other error, which
+ * means that the cluster can't be read at all.
  */
 export async function observe<T>(call: Promise<T>): Promise<Observed<T>> {
   try {
@@ -27,7 +27,7 @@ export async function observe<T>(call: Promise<T>): Promise<Observed<T>> {
   }
 }
 
-/** What a namespace of the cluster sets to the resources of pods. */
+/** Reads a namespace's LimitRanges and ResourceQuotas. */
 export async function observeLimits(
   api: Pick<ClusterApi, "list">,
   namespace: string,

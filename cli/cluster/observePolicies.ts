@@ -19,7 +19,7 @@ export interface InjectionPolicy {
   readonly name: string;
   readonly isBound: boolean;
   readonly parameter: Observed<KubeObject>;
-  /** What the API server's type checking says of its expressions. */
+  /** The API server's type-checking warnings about the policy's expressions. */
   readonly typeWarnings: readonly string[];
 }
 
@@ -30,7 +30,7 @@ type PolicyBinding = KubeObject & Wire<V1MutatingAdmissionPolicyBinding>;
 /** Has the same expressions as the mutating policy, and unlike it, a status. */
 type WarningPolicy = KubeObject & Wire<V1ValidatingAdmissionPolicy>;
 
-/** A policy by which the API server injects, in the terms of a webhook. */
+/** An injection policy, described as if it were a webhook. */
 export interface ObservedPolicy {
   readonly configuration: KubeObject;
   readonly entry: WebhookEntry;
@@ -72,7 +72,7 @@ export async function observePolicies(
         name,
         ...(spec?.failurePolicy === undefined ? {} : { failurePolicy: spec.failurePolicy }),
         ...spec?.matchConstraints,
-        // The provisioner's Deployment has the policy's name and is where the parameter is.
+        // The provisioner's Deployment has the policy's name and is in the parameter's namespace.
         clientConfig: bound ? { service: { namespace, name } } : {},
       },
       policy: {

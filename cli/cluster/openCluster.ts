@@ -4,21 +4,21 @@ import type { Terminal } from "../Command.ts";
 import { ClusterClient } from "./ClusterClient.ts";
 import { type ClusterChoice, readKubeconfig } from "./readKubeconfig.ts";
 
-/** What the commands ask of the API server, for tests to stand in. */
+/** The API calls that commands use, so that tests can fake them. */
 export type ClusterApi = Pick<
   ClusterClient,
   "get" | "list" | "proxyPod" | "minorVersion" | "may" | "tryCreate" | "lines"
 >;
 
-/** An API server to ask, and the namespace of the kubeconfig. */
+/** An API client and the kubeconfig's namespace. */
 export interface Cluster {
   readonly api: ClusterClient;
   readonly namespace: string;
-  /** The server as the kubeconfig has it. */
+  /** The kubeconfig's cluster entry. */
   readonly server: KubeconfigCluster | null;
 }
 
-/** Options of every command that asks a cluster: kubectl's, with its meaning. */
+/** Options of every command that connects to a cluster. They mean the same as in kubectl. */
 export const clusterOptions = {
   as: { type: "string" },
   context: { type: "string" },
@@ -27,8 +27,8 @@ export const clusterOptions = {
 
 /** For `--help`. */
 export const clusterHelp = `      --kubeconfig FILE       The cluster (default: KUBECONFIG, ~/.kube/config, or the pod this runs in).
-      --context NAME          Of the kubeconfig (default: the current one).
-      --as USER               Ask as another user.`;
+      --context NAME          The kubeconfig context (default: the current one).
+      --as USER               Impersonate this user.`;
 
 /**
  * Adds the system's certificate authorities to Node's own, since kubectl trusts them (crypto/x509, SystemCertPool). Node
@@ -39,7 +39,7 @@ function trustSystem(): void {
   tls.setDefaultCACertificates([...tls.getCACertificates("default"), ...tls.getCACertificates("system")]);
 }
 
-/** The cluster that kubectl would ask with these options. @throws ConfigurationError */
+/** Opens the cluster that kubectl would use with these options. @throws ConfigurationError */
 export function openCluster(choice: ClusterChoice, { answers, environment }: Terminal): Cluster {
   const access = readKubeconfig(choice, environment, answers);
   const server = access.config.getCurrentCluster();

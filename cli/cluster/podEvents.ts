@@ -9,7 +9,7 @@ type EventTime = "eventTime" | "lastTimestamp";
 export type ClusterEvent = KubeObject &
   Omit<Wire<CoreV1Event>, EventTime> & { readonly [Field in EventTime]?: string | null };
 
-/** When it last happened. Those of events.k8s.io/v1 have no `lastTimestamp`. */
+/** When the Event last occurred. Events from events.k8s.io/v1 have no `lastTimestamp`. */
 export function eventTime({
   eventTime,
   lastTimestamp,

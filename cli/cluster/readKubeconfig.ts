@@ -13,7 +13,7 @@ import type { Terminal } from "../Command.ts";
 import { type ExecConfig, ExecPlugin } from "./ExecPlugin.ts";
 import { OidcToken } from "./OidcToken.ts";
 
-/** Which cluster, and as whom: kubectl's options of these names. */
+/** Selects the cluster and the user, like kubectl's options with the same names. */
 export interface ClusterChoice {
   readonly kubeconfig?: string | undefined;
   readonly context?: string | undefined;
@@ -24,29 +24,31 @@ type Environment = Terminal["environment"];
 
 type Headers = Readonly<Record<string, string | readonly string[]>>;
 
-/** The cluster that kubectl would ask, and how. */
+/** The cluster that kubectl would use, and how to connect to it. */
 export interface ClusterAccess {
   readonly config: KubeConfig;
   readonly namespace: string;
-  /** For each request, besides those of `config`. */
+  /** Sent with each request, in addition to the headers from `config`. */
   readonly headers: Headers;
-  /** To be called when the server has refused the credentials. */
+  /** Call this when the server rejects the credentials. */
   readonly renew: () => void;
 }
 
-/** A user with what client-node leaves out. */
+/** A user, including the fields that client-node drops. */
 interface KubeconfigUser extends User {
   readonly impersonation?: Headers;
 }
 
-/** A plugin's relative path starts at the file that names it. */
+/** Resolves a plugin's relative path against the kubeconfig's directory. */
 function placePlugin(user: User, path: string): User {
   const exec = user.exec as ExecConfig | undefined;
   if (!exec || !/[\\/]/.test(exec.command)) return user;
   return { ...user, exec: { ...exec, command: resolve(dirname(path), exec.command) } };
 }
 
-/** Whom a user acts as, besides the name (client-go, impersonatingRoundTripper in transport/round_trippers.go). */
+/**
+ * Impersonation headers other than the user name (client-go, impersonatingRoundTripper in transport/round_trippers.go).
+ */
 function impersonationOf(user: Readonly<Record<string, unknown>> | undefined): Headers {
   const [groups, uid] = [readList(user?.["as-groups"]).map(String), readText(user?.["as-uid"])];
   const extra = Object.entries(readRecord(user?.["as-user-extra"]) ?? {}).map(
@@ -60,7 +62,7 @@ function impersonationOf(user: Readonly<Record<string, unknown>> | undefined): H
   };
 }
 
-/** What a cluster's entry has for credential plugins (ExecConfig.Config in client-go's clientcmd/client_config.go). */
+/** A cluster's configuration for credential plugins (ExecConfig.Config in client-go's clientcmd/client_config.go). */
 function pluginConfigOf(cluster: Readonly<Record<string, unknown>> | undefined): unknown {
   const extensions = readList(cluster?.["extensions"]).map((entry) => readRecord(entry));
   return extensions.find((entry) => entry?.["name"] === "client.authentication.k8s.io/exec")?.["extension"];
@@ -94,7 +96,7 @@ function firstOfEachName<T extends { readonly name: string }>(entries: readonly 
 }
 
 /**
- * Of several files the first counts that has a name, or the current context (client-go,
+ * Merges kubeconfig files. The first file to define a name or the current context wins (client-go,
  * clientcmd.ClientConfigLoadingRules).
  */
 function loadFiles(choice: ClusterChoice, environment: Environment): KubeConfig | undefined {
@@ -139,7 +141,7 @@ function chooseContext(config: KubeConfig, name: string | undefined) {
   ]);
 }
 
-/** Sign-ins that kubectl has not had since 1.26 (its message "no Auth Provider found for name"), and what replaced them. */
+/** Auth providers that kubectl dropped in 1.26 ("no Auth Provider found for name"), and their replacements. */
 const removedProviders: ReadonlyMap<string, string> = new Map([
   ["azure", "kubelogin"],
   ["gcp", "gke-gcloud-auth-plugin"],
@@ -184,8 +186,8 @@ function isExcepted(
 }
 
 /**
- * The proxy for a server, by HTTPS_PROXY, HTTP_PROXY and NO_PROXY as kubectl reads them
- * (golang.org/x/net/http/httpproxy): NO_PROXY may have subnets, and nothing on this machine goes through a proxy.
+ * Chooses the proxy from HTTPS_PROXY, HTTP_PROXY and NO_PROXY as kubectl does (golang.org/x/net/http/httpproxy):
+ * NO_PROXY may contain subnets, and loopback addresses never use a proxy.
  */
 function chooseProxy(server: URL, environment: Environment): string | undefined {
   const read = (name: string): string | undefined => environment[name] || environment[name.toLowerCase()];
@@ -202,8 +204,8 @@ function chooseProxy(server: URL, environment: Environment): string | undefined 
 }
 
 /**
- * The cluster and the user that kubectl would take. `answers`: standard input is a terminal, where a credential plugin
- * can ask the user. @throws ConfigurationError
+ * The cluster and the user that kubectl would use. `answers`: standard input is a terminal, so a credential plugin can
+ * prompt the user. @throws ConfigurationError
  */
 export function readKubeconfig(
   choice: ClusterChoice,
@@ -214,7 +216,7 @@ export function readKubeconfig(
   const { cluster, context, user } = choose();
   if (user) checkProvider(user);
   if (!URL.canParse(cluster.server))
-    throw new ConfigurationError([`${cluster.server} is no address of a server`]);
+    throw new ConfigurationError([`${cluster.server} is not a valid server URL`]);
   const proxyUrl = cluster.proxyUrl ?? chooseProxy(new URL(cluster.server), environment);
   const { exec, authProvider, impersonation = {}, ...rest }: KubeconfigUser = user ?? { name: "nobody" };
   const isOidc = user !== null && providerOf(user) === "oidc";
@@ -223,7 +225,7 @@ export function readKubeconfig(
     {
       ...cluster,
       ...(proxyUrl === undefined ? {} : { proxyUrl }),
-      // client-node takes http:, as of `kubectl proxy`, only with this.
+      // client-node requires this for http: servers, such as `kubectl proxy`.
       skipTLSVerify: cluster.skipTLSVerify || cluster.server.startsWith("http:"),
     },
     {

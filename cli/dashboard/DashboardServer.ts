@@ -12,20 +12,20 @@ interface DashboardServerOptions {
   readonly port: number;
   readonly assets: PageAssets;
   readonly fleets: Pick<FleetWatch, "watch">;
-  /** What happened to a pod lately. */
+  /** Reads a pod's recent log lines and Events. */
   readonly readStory: (pod: PodName, signal: AbortSignal) => Promise<Story>;
 }
 
 const address = "127.0.0.1";
 
-/** Names under which a browser reaches this machine itself. Another one means that someone else's DNS led here. */
+/** Host names of the local machine. Any other name means that a third party's DNS record points here. */
 const ownHosts = new Set(["127.0.0.1", "localhost"]);
 
 const name = "[a-z0-9](?:[a-z0-9.-]*[a-z0-9])?";
 
 const podName = new RegExp(`^(${name})/(${name})$`);
 
-/** Bytes that may wait for a page to read them. */
+/** Maximum number of bytes buffered for a page. */
 const mostUnread = 4 * 2 ** 20;
 
 function newSecret(): string {
@@ -42,9 +42,8 @@ function refuse(response: ServerResponse, status: number, reason: string): void 
 }
 
 /**
- * Serves the page to this machine's user alone: on the loopback interface, under an address that nobody can guess, and
- * only where the browser asks for this machine by name, so that neither other users, nor other pages, nor DNS rebinding
- * get at the fleet. It only reads.
+ * Serves the read-only page to the local user only. It listens on the loopback interface, uses an unguessable URL and
+ * checks the Host header. This protects the fleet from other users, other pages and DNS rebinding.
  */
 export class DashboardServer {
   readonly #options: DashboardServerOptions;
@@ -66,7 +65,7 @@ export class DashboardServer {
     this.#server = createServer((request, response) => void this.#answer(request, response));
   }
 
-  /** Resolves once it serves. Rejects with Node's error if the port can't be used. */
+  /** Resolves once the server is listening. Rejects with Node's error if the port can't be used. */
   static async start(options: DashboardServerOptions): Promise<DashboardServer> {
     const dashboard = new DashboardServer(options);
     dashboard.#server.listen(options.port, address);
@@ -78,14 +77,12 @@ export class DashboardServer {
     return `http://${address}:${(this.#server.address() as AddressInfo).port}`;
   }
 
-  /** The page's address, for the user alone. */
+  /** The page's secret URL. Show it only to the user. */
   get url(): string {
     return `${this.#origin}/${this.#secret}/`;
   }
 
-  /**
-   * An address that leads to the page once. All users of a machine can read a program's arguments, such as a browser's.
-   */
+  /** A single-use URL that redirects to the page, because all local users can read the browser's arguments. */
   invite(): string {
     const invitation = newSecret();
     this.#invitations.add(invitation);
@@ -103,8 +100,8 @@ export class DashboardServer {
     for (const [name, value] of Object.entries(this.#headers)) response.setHeader(name, value);
     const { headers, method, url = "" } = request;
     const [host = ""] = (headers.host ?? "").split(":");
-    if (!ownHosts.has(host)) return refuse(response, 421, "this page is for its own machine only");
-    if (method !== "GET") return refuse(response, 405, "this page can only be read");
+    if (!ownHosts.has(host)) return refuse(response, 421, "this page is only available on localhost");
+    if (method !== "GET") return refuse(response, 405, "this page is read-only");
     const { pathname = "", searchParams } = URL.parse(url, this.#origin) ?? {};
     const [, secret = "", path] = pathname.split("/");
     if (path === undefined && this.#invitations.delete(secret))
@@ -122,7 +119,7 @@ export class DashboardServer {
     response.end(renderPage(this.#options.assets));
   }
 
-  /** Server-sent events (HTML standard, 9.2). A page that does not read them, such as a frozen one, misses some. */
+  /** Server-sent events (HTML standard, 9.2). A page that stops reading, such as a frozen tab, misses some. */
   #follow(response: ServerResponse): void {
     response.writeHead(200, { "content-type": "text/event-stream" });
     const send = (event: string, data: unknown): void => {

@@ -4,7 +4,7 @@ import { SignInError } from "../cluster/ExecPlugin.ts";
 import { Notifier } from "../../lib/runtime/Notifier.ts";
 import type { Fleet, Outage } from "../page/Fleet.ts";
 
-/** What a page is told: a newer fleet, or why there is none. */
+/** Receives updates for a page: a newer fleet or an outage. */
 export interface FleetWatcher {
   fleet(fleet: Fleet): void;
   outage(outage: Outage): void;
@@ -12,21 +12,21 @@ export interface FleetWatcher {
 
 interface FleetWatchOptions {
   readonly clock: Clock;
-  /** Rejects with an ApiError while the API server does not answer, with a SignInError while the user can't sign in. */
+  /** Rejects with an ApiError if the API server does not respond, or a SignInError if the user can't sign in. */
   readonly look: (signal: AbortSignal) => Promise<Fleet>;
-  /** What was seen before the watch began. */
+  /** The fleet as read before the watch began. */
   readonly first: Fleet;
 }
 
-/** Milliseconds from one look to the next. */
+/** Polling interval in milliseconds. */
 const pause = 5_000;
 
 /** Without a watcher there is nothing to do. */
 const idle = 3_600_000;
 
 /**
- * Polls the fleet, but only while a browser is connected. An outage of the API server ends nothing:
- * watchers are told of it after each attempt, until one succeeds.
+ * Polls the fleet, but only while a browser is connected. Polling continues during an API server outage, and watchers
+ * are notified of each failed attempt.
  */
 export class FleetWatch {
   readonly #options: FleetWatchOptions;
@@ -43,7 +43,7 @@ export class FleetWatch {
     this.#seenAt = options.clock.monotonic();
   }
 
-  /** Tells a watcher the latest at once, then all that is new, until the function returned is called. */
+  /** Sends a watcher the current state immediately, then every update. Returns a function that unsubscribes. */
   watch(watcher: FleetWatcher): () => void {
     watcher.fleet(this.#fleet);
     if (this.#outage) watcher.outage(this.#outage);

@@ -18,7 +18,7 @@ const commands: Partial<Record<NodeJS.Platform, readonly [string, ...string[]]>>
   win32: ["rundll32", "url.dll,FileProtocolHandler"],
 };
 
-/** Opens an address in the user's browser. Resolves with false where there is no program for that. */
+/** Opens a URL in the user's browser. Resolves with false if the opener can't be started. */
 export async function openBrowser(
   url: string,
   { environment }: Pick<Terminal, "environment">,
@@ -39,13 +39,13 @@ const dashboardHelp = `Show the fleet in your browser, live: who is connected to
 
 Usage: kubectl stellar-peers dashboard [-n NAMESPACE] [OPTIONS]
 
-      --port PORT             Of 127.0.0.1, where the page is served (default: a free one).
-      --no-open               Print the page's address only.
+      --port PORT             The port to listen on at 127.0.0.1 (default: any free port).
+      --no-open               Print the URL without opening a browser.
   -n, --namespace NAMESPACE   Only this namespace's copy of the list and pods.
 ${clusterHelp}
 
-This changes nothing. It needs the same rights as "status", and shows what you may not read as unknown. The address holds
-a secret: anyone on this machine who has it sees what you may see. Ctrl-C ends it.
+This changes nothing. It needs the same permissions as "status", and shows data that you can't read as unknown. The URL
+contains a secret: anyone on this machine who has it can see what you see. Press Ctrl-C to stop.
 `;
 
 const options = {
@@ -72,7 +72,7 @@ async function serve(options: Parameters<typeof DashboardServer.start>[0]): Prom
 
 async function run(args: readonly string[], terminal: Terminal): Promise<number> {
   const { positionals, values } = parseOptions(args, options);
-  if (positionals.length > 0) throw new UsageError(`${positionals.join(" ")}: a namespace is given with -n`);
+  if (positionals.length > 0) throw new UsageError(`${positionals.join(" ")}: use -n to specify a namespace`);
   const { namespace } = values;
   const port = readPort(values.port);
   const { api } = openCluster(values, terminal);
@@ -84,7 +84,7 @@ async function run(args: readonly string[], terminal: Terminal): Promise<number>
     const fleets = new FleetWatch({ clock: systemClock, look, first: await look(signal) });
     const readStory = async (pod: PodName, gone: AbortSignal) => observeStory(api, pod, gone);
     server = await serve({ port, assets: pageAssets, fleets, readStory });
-    terminal.stdout(`The fleet is at ${server.url} until Ctrl-C.\n`);
+    terminal.stdout(`The dashboard is at ${server.url} until Ctrl-C.\n`);
     if (!values["no-open"] && !(await openBrowser(server.invite(), terminal)))
       terminal.stderr("No browser could be opened; open the address yourself.\n");
     await fleets.run(signal);

@@ -15,13 +15,13 @@ export interface PodName {
   readonly name: string;
 }
 
-/** Of the log, and of all lines that are shown. */
+/** Maximum number of log lines read, and of lines shown in total. */
 const most = 200;
 
-/** Bytes of a log: any pod may write long lines. */
+/** Maximum bytes read from a log, because any pod can write long lines. */
 const limitBytes = "262144";
 
-/** Characters of a line that are shown. */
+/** Maximum characters shown per line. */
 const longest = 1_000;
 
 const deadline = 10_000;
@@ -50,7 +50,7 @@ async function readEvents(api: StoryApi, pod: PodName, signal: AbortSignal): Pro
   }));
 }
 
-/** What a part of the story brought, or why it is missing. */
+/** Returns the lines of one part of the story, or why they are missing. */
 async function attempt(
   what: string,
   reading: Promise<readonly StoryLine[]>,
@@ -64,7 +64,7 @@ async function attempt(
   }
 }
 
-/** What happened to a pod lately: its agent's log and the Events about it, the newest first. */
+/** A pod's recent history: its agent's log and its Events, newest first. */
 export async function observeStory(api: StoryApi, pod: PodName, signal: AbortSignal): Promise<Story> {
   const parts = await Promise.all([
     attempt("Its agent's log", readLog(api, pod, signal)),

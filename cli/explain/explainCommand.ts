@@ -21,22 +21,22 @@ import { observePods, type PodSubject } from "./observePods.ts";
 import { type Explanation, renderExplanations } from "./renderExplanation.ts";
 
 /** What `explain --help` prints. */
-const explainHelp = `Say why a pod has a peer agent, or why not, and what to do.
+const explainHelp = `Explain why a pod has a peer agent, or why not, and what to do.
 
 Usage: kubectl stellar-peers explain POD [-n NAMESPACE] [OPTIONS]
        kubectl stellar-peers explain NAMESPACE/POD [OPTIONS]
        kubectl stellar-peers explain -f FILE [OPTIONS]
 
-Looks at the pod, its namespace, and the webhook's configuration and Deployment. With -f it says what becomes of the pods
-of manifests if you apply them now, also of those that the operator makes from StellarNodes. This changes nothing.
+Checks the pod, its namespace, and the webhook's configuration and Deployment. With -f, predicts the result of applying
+the manifests now, including the pods that the operator creates for StellarNodes. This changes nothing.
 
   -f, --filename FILE         Manifests instead of a pod; - is standard input.
 ${clusterHelp}
-  -n, --namespace NAMESPACE   Default: the current context's.
-  -o, --output json|yaml      For programs: verdict, reason, findings.
+  -n, --namespace NAMESPACE   The namespace (default: from the current context).
+  -o, --output json|yaml      Machine-readable output: verdict, reason, findings.
 
-With -f the exit code is 1 when a pod that should have an agent would get none, and 3 when you may not read everything that
-this depends on.
+With -f the exit code is 1 when a pod that should have an agent would get none, and 3 when some of the required data
+could not be read.
 
 Example:
   kubectl stellar-peers explain core-0 -n stellar
@@ -56,7 +56,7 @@ function readQuestion(
   { filename: file, namespace }: { readonly filename?: string; readonly namespace?: string },
 ): Question {
   const [pod, ...others] = positionals;
-  if (others.length > 0) throw new UsageError(`${others.join(" ")}: one pod can be explained at a time`);
+  if (others.length > 0) throw new UsageError(`${others.join(" ")}: specify only one pod`);
   if (pod !== undefined && file === undefined) return { pod: readPodReference(pod, namespace) };
   if (pod === undefined && file !== undefined) return { file };
   throw new UsageError("give either a pod's name or -f FILE");
@@ -70,7 +70,7 @@ async function explainLive(
   const live = await api.get<ClusterPod>({ apiVersion: "v1", kind: "Pod", namespace, name }, { signal });
   const subject = { kind: "Pod", namespaceName: namespace, name, pod: live, live };
   const [observation] = await observePods(api, [subject], signal);
-  if (!observation) throw new Error("a pod was looked at, and nothing was seen");
+  if (!observation) throw new Error("reading the pod returned no result");
   return explainPod(observation);
 }
 
@@ -80,7 +80,7 @@ interface ReadSubjects {
   readonly unknown: FoundTemplates["unknown"];
 }
 
-/** The pod that the operator makes from a StellarNode, as far as the webhook's rules depend on it. */
+/** The pod that the operator creates for a StellarNode, with only the fields that the webhook's rules use. */
 function operatorPod(node: Fields, fallback: string): PodSubject {
   const { name, namespace } = readRecord(node["metadata"]) ?? {};
   const { nodeType, resources } = readRecord(node["spec"]) ?? {};
@@ -100,8 +100,8 @@ function isStellarNode({ apiVersion, kind }: Fields): boolean {
 }
 
 /**
- * The pods that manifests lead to, those of StellarNodes among them, with the labels that the same manifests give their
- * namespaces. `fallback`: the namespace of objects that name none. @throws CommandError
+ * The pods that the manifests would create, including StellarNode pods, with the namespace labels from the same
+ * manifests. `fallback` is the default namespace. @throws CommandError
  */
 function readSubjects(source: string, text: string, fallback: string): ReadSubjects {
   const documents = parseManifests(source, text).map(({ document }) => document?.value);
@@ -138,7 +138,7 @@ async function explainFile(
   const { subjects, unknown } = readSubjects(source, await readInput(file, terminal), namespace);
   for (const one of unknown) terminal.stderr(`${visibleLine(describeUnknownTemplate(one, namespace))}\n`);
   if (subjects.length === 0 && unknown.length === 0)
-    terminal.stderr(`${source}: there is no pod and no workload in it\n`);
+    terminal.stderr(`${source}: no pods or workloads found\n`);
   return (await observePods(api, subjects, new AbortController().signal)).map(explainPod);
 }
 
@@ -174,7 +174,7 @@ async function run(args: readonly string[], terminal: Terminal): Promise<number>
 /** `explain`: whether a pod has an agent, and why or why not. */
 export const explainCommand: Command = {
   name: "explain",
-  summary: "Say why a pod has a peer agent, or why not, and what to do.",
+  summary: "Explain why a pod has a peer agent, or why not, and what to do.",
   help: explainHelp,
   options,
   run,

@@ -19,7 +19,7 @@ import { nextSteps, restartAdvice } from "./nextSteps.ts";
 import type { PodObservation } from "./observePods.ts";
 import type { Explanation } from "./renderExplanation.ts";
 
-/** Reasons that are as often wanted as not. */
+/** Skip reasons that are often intentional. */
 const meant: ReadonlySet<string> = new Set(["pod-disabled", "not-a-validator", "system-namespace"]);
 
 function namespaceLabels({ namespace }: PodObservation): Readonly<Record<string, string>> | undefined {
@@ -32,14 +32,14 @@ function enableStep({ namespaceName, live }: PodObservation, step: string): stri
   return live ? `${done}, then ${restartAdvice(live)}` : done;
 }
 
-/** What becomes of the pod, and what the webhook would make of it where a policy injects. */
+/** The actual decision for the pod, and the webhook's decision, which can differ if a policy injects. */
 interface PodDecisions {
   readonly decision: InjectionDecision;
   readonly byWebhook: InjectionDecision;
 }
 
 const webhookStep =
-  "set the chart's injection to webhook, which can fit an agent into this pod, or change what stands in the way";
+  "set the chart's injection to webhook, which can fit an agent into this pod, or remove the obstacle";
 
 function missingNamespace({ namespaceName: name }: PodObservation): Finding {
   const label = nextSteps["namespace-not-enabled"].replace("NAMESPACE", name);
@@ -80,7 +80,7 @@ function selectionFindings(
     installation.entry.name === installation.policy?.name
       ? "MutatingAdmissionPolicy"
       : "MutatingWebhookConfiguration";
-  const where = `${kind} ${installation.configuration.metadata.name ?? ""} asks of the`;
+  const where = `${kind} ${installation.configuration.metadata.name ?? ""} requires these labels on the`;
   const labels = namespaceLabels(observation);
   if (namespaceSelector && labels !== undefined && !matchesSelector(labels, namespaceSelector))
     return [
@@ -88,7 +88,7 @@ function selectionFindings(
         severity: "problem",
         code: "namespace-not-selected",
         detail: `${where} namespace: ${describeSelector(namespaceSelector)}`,
-        action: enableStep(observation, "label namespace NAMESPACE so"),
+        action: enableStep(observation, "label namespace NAMESPACE to match"),
       },
     ];
   const own = readPod(observation.pod)?.metadata?.labels ?? {};
@@ -98,12 +98,12 @@ function selectionFindings(
       severity: "problem",
       code: "pod-not-selected",
       detail: `${where} pod: ${describeSelector(objectSelector)}`,
-      action: "label the pod's template so, or change the chart's webhook.objectSelector",
+      action: "label the pod's template to match, or change the chart's webhook.objectSelector",
     },
   ];
 }
 
-/** Releases that are meant for different namespaces are no news here. */
+/** Reports conflicting releases. Releases that serve different namespaces are irrelevant here. */
 function rivalFindings({ installations }: PodObservation): readonly Finding[] {
   if (installations.state !== "seen") return [];
   return sideBySideFindings(installations.value).filter(({ severity }) => severity !== "note");
@@ -128,14 +128,14 @@ function visibilityFindings({ namespace, limits, namespaceName }: PodObservation
   ];
 }
 
-/** Why there is no agent, most telling first, and what else stands in the way. */
+/** Why the pod has no agent, most relevant reason first, followed by other obstacles. */
 function reasons(
   observation: PodObservation,
   decisions: PodDecisions,
   installation: Installation | undefined,
 ): readonly Finding[] {
   const rules = ruleFindings(observation, decisions);
-  // Of several releases, only the one that sees the namespace's pods matters.
+  // If there are several releases, only the release that selects the namespace matters.
   const webhook = installationFindings(
     installation ? { state: "seen", value: [installation] } : observation.installations,
   );
@@ -150,13 +150,13 @@ function reasons(
   return isExplained ? [...present, past] : [past, ...present];
 }
 
-/** As they would be for a pod that is made now: what a live one uses of a quota would be free. */
+/** The limits for a pod created now. Recreating a live pod would free the quota that it uses. */
 function knownLimits({ limits, live, pod, serverMinor }: PodObservation): { limits?: NamespaceLimits } {
   if (limits.state !== "seen") return {};
   return { limits: live ? withoutUsage(limits.value, pod, serverMinor) : limits.value };
 }
 
-/** Says whether a pod is injected and, where it is not, by which rule or mishap. Pure. */
+/** Explains whether a pod is injected and, if not, which rule or failure prevented it. Pure. */
 export function explainPod(observation: PodObservation): Explanation {
   const { kind, namespaceName, name, pod, live, claims = [] } = observation;
   const labels = namespaceLabels(observation);

@@ -12,8 +12,8 @@ function owns(entry: ManagedFields & { readonly fieldsV1?: unknown }, label: str
 }
 
 /**
- * When a label was last written, in milliseconds since 1970, by the server's own records (managedFields). It may have
- * had that value before. Undefined where they say nothing.
+ * When a label was last written according to managedFields, in milliseconds since 1970. It may have had the same value
+ * before. Undefined if there is no record.
  */
 function labelTime(object: KubeObject, label: string): number | undefined {
   const times = (object.metadata.managedFields ?? [])
@@ -58,13 +58,13 @@ export function historyFinding(
       severity: "problem",
       code: "policy-was-inactive",
       detail:
-        "a new pod like this would get an agent; the policy takes effect a little after its installation, injects nothing while its ConfigMap is missing, and the namespace's limits may have changed",
+        "a new pod like this would get an agent; the policy takes effect shortly after installation, injects nothing while its ConfigMap is missing, and the namespace's limits may have changed",
       action,
     };
   return {
     severity: "problem",
     code: "webhook-was-away",
-    detail: `nothing else explains it: by the rules the pod has an agent, and a webhook that can't be reached is passed over`,
-    action: `${action}; if that changes nothing, look into the webhook's logs`,
+    detail: `nothing else explains it: the pod qualifies for an agent, and the API server skips a webhook that it can't reach`,
+    action: `${action}; if that changes nothing, check the webhook's logs`,
   };
 }

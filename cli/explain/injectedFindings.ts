@@ -13,7 +13,7 @@ interface InjectedAgent {
   readonly mode: "container" | "native";
 }
 
-/** The agent that a pod has, by its label and its container; undefined when it has none. */
+/** Detects a pod's agent from its label and its container; undefined if it has no agent. */
 export function readInjectedAgent(object: unknown): InjectedAgent | undefined {
   const pod = readPod(object);
   if (pod?.metadata?.labels?.[labels.injected] !== "true") return undefined;
@@ -25,9 +25,9 @@ export function readInjectedAgent(object: unknown): InjectedAgent | undefined {
 
 interface InjectedPod {
   readonly live: ClusterPod;
-  /** What the webhook would say of the pod now. */
+  /** What the webhook would decide for the pod now. */
   readonly decision: InjectionDecision;
-  /** The webhook's, with version and image `unknown` where they can't be seen. */
+  /** The webhook's settings. Version and image are `unknown` if they can't be read. */
   readonly settings: InjectionSettings;
 }
 
@@ -37,8 +37,8 @@ function stateFindings(pod: ClusterPod): readonly Finding[] {
   if (!state || state.running !== undefined) return [];
   const { waiting, terminated } = state;
   const detail = waiting
-    ? `container ${names.container} waits: ${[waiting.reason, waiting.message].filter(Boolean).join(": ")}`
-    : `container ${names.container} has ended: ${terminated?.reason ?? ""} (exit code ${terminated?.exitCode ?? "unknown"})`;
+    ? `container ${names.container} is waiting: ${[waiting.reason, waiting.message].filter(Boolean).join(": ")}`
+    : `container ${names.container} has terminated: ${terminated?.reason ?? ""} (exit code ${terminated?.exitCode ?? "unknown"})`;
   const { namespace = "default", name = "" } = pod.metadata;
   const action = /ImagePull|InvalidImage|ErrImage/.test(waiting?.reason ?? "")
     ? "check the chart's agent.image, and that the pod's imagePullSecrets reach its registry"
@@ -46,7 +46,7 @@ function stateFindings(pod: ClusterPod): readonly Finding[] {
   return [{ severity: "problem", code: "agent-not-running", detail, action }];
 }
 
-/** Core dials and listens on IPv4 alone. */
+/** Core dials and listens only on IPv4. */
 function addressFindings(pod: ClusterPod): readonly Finding[] {
   const addresses = (pod.status?.podIPs ?? []).flatMap(({ ip }) => ip ?? []);
   if (addresses.length === 0 || addresses.some((ip) => isIpv4(ip))) return [];
@@ -54,13 +54,13 @@ function addressFindings(pod: ClusterPod): readonly Finding[] {
     {
       severity: "problem",
       code: "pod-ipv6-only",
-      detail: `its pod has ${addresses.join(", ")} alone, and Core dials IPv4 only: on a cluster without IPv4 nobody can be listed`,
+      detail: `its pod has only ${addresses.join(", ")}, and Core dials IPv4 only: on a cluster without IPv4 no validator can be listed`,
       action: `give pods IPv4 addresses, too (dual-stack), or set the annotation ${annotations.advertiseAddress} to an IPv4 address`,
     },
   ];
 }
 
-/** What is to be said of a pod in the cluster that has an agent. */
+/** Findings for a live pod that has an agent. */
 export function injectedFindings({ live, decision, settings }: InjectedPod): readonly Finding[] {
   const findings: Finding[] = [...stateFindings(live), ...addressFindings(live)];
   const outdated = describeOutdatedAgent(readPod(live) ?? {}, settings);

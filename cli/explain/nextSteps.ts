@@ -2,20 +2,20 @@ import { annotations, labels } from "../../lib/contract/names.ts";
 import type { KubeObject } from "../../lib/kube/KubeObject.ts";
 import type { SkipReason } from "../../webhook/inject/InjectionDecision.ts";
 
-/** How to recreate a pod. Not by a rollout of its workload: that takes the next pod before this one has caught up. */
+/** How to recreate a pod. Avoids a rollout, which would restart the next pod before this pod has caught up. */
 export function restartAdvice(pod: KubeObject): string {
   const { namespace = "default", name = "", ownerReferences = [] } = pod.metadata;
   const owner = ownerReferences.find(({ controller }) => controller === true);
   if (owner) return `kubectl -n ${namespace} delete pod ${name} (its ${owner.kind} recreates it)`;
-  return `delete pod ${name} and create it again: nothing else does`;
+  return `delete pod ${name} and create it again: it has no controller`;
 }
 
-/** What to do about each of the webhook's reasons; NAMESPACE stands for the pod's. Empty: nothing. */
+/** The advice for each skip reason, or empty if there is none. NAMESPACE stands for the pod's namespace. */
 export const nextSteps: Readonly<Record<SkipReason, string>> = {
   "not-a-pod-creation": "",
   "malformed-pod": "correct the manifest: kubectl apply --dry-run=server says what is wrong",
   "mirror-pod": "run it as a StellarNode or a StatefulSet instead of a static pod",
-  "system-namespace": "run validators in a namespace of their own",
+  "system-namespace": "run validators in a dedicated namespace",
   "namespace-not-enabled": `kubectl label --overwrite namespace NAMESPACE ${labels.injection}=enabled`,
   "pod-disabled": `remove the label ${labels.injection} from the pod's template, if it should have an agent`,
   "already-injected": "",
@@ -28,11 +28,11 @@ export const nextSteps: Readonly<Record<SkipReason, string>> = {
   "health-port-taken": `set the annotation ${annotations.healthPort} on the pod's template to a free port`,
   "annotations-full": "make the annotations on the pod's template shorter",
   "limit-range":
-    "change the LimitRange, or the agent's resources by annotations on the pod's template or the chart's agent.resources",
+    "change the LimitRange, or the agent's resources with annotations on the pod's template or the chart's agent.resources",
   "resource-quota":
-    "raise the ResourceQuota, or lower the agent's resources by annotations on the pod's template or the chart's agent.resources",
+    "raise the ResourceQuota, or lower the agent's resources with annotations on the pod's template or the chart's agent.resources",
   "pod-resources": "raise the resources in the pod template's spec.resources",
   "native-sidecar-unsupported":
     "use Kubernetes 1.32 or later, or set the chart's webhook.sidecarMode to container: then the pod never completes",
-  "internal-error": "look into the webhook's logs",
+  "internal-error": "check the webhook's logs",
 };

@@ -8,27 +8,27 @@ export interface PodSubject {
   readonly kind: string;
   readonly namespaceName: string;
   readonly name: string;
-  /** As planInjection takes it. */
+  /** The input for planInjection. */
   readonly pod: unknown;
-  /** Of a manifest's workload: names of the volumes that it adds to its pods. */
+  /** Names of the volumes that a manifest's workload adds to its pods. */
   readonly claims?: readonly string[];
-  /** Of a manifest's namespace, where the same file has it. */
+  /** Set if the manifest file also defines the namespace. */
   readonly namespaceLabels?: Readonly<Record<string, string>>;
   /** The pod as it is in the cluster; absent for a manifest, which is judged as if it were applied now. */
   readonly live?: ClusterPod;
 }
 
-/** All that explaining a pod depends on. */
+/** Everything needed to explain a pod. */
 export interface PodObservation extends PodSubject {
   readonly namespace: Observed<KubeObject>;
-  /** What the namespace sets to the resources of pods. */
+  /** The namespace's LimitRanges and ResourceQuotas. */
   readonly limits: Observed<NamespaceLimits>;
   readonly installations: Observed<readonly Installation[]>;
-  /** `minor` of the API server's version. */
+  /** The API server's minor version. */
   readonly serverMinor: number;
 }
 
-/** Asks once for each namespace. */
+/** Caches the result for each namespace. */
 function once<T>(read: (namespace: string) => Promise<T>): (namespace: string) => Promise<T> {
   const seen = new Map<string, Promise<T>>();
   return (name) => {
@@ -38,7 +38,7 @@ function once<T>(read: (namespace: string) => Promise<T>): (namespace: string) =
   };
 }
 
-/** The namespace as it is after the file that holds the pod is applied. */
+/** The namespace as it will be once the pod's manifest file is applied. */
 function appliedNamespace(
   { namespaceLabels, namespaceName: name }: PodSubject,
   present: Observed<KubeObject>,
@@ -49,7 +49,7 @@ function appliedNamespace(
   return { state: "seen", value: { apiVersion: "v1", kind: "Namespace", metadata: { ...metadata, labels } } };
 }
 
-/** Adds to each pod, or template, what the cluster says that its explanation depends on. */
+/** Adds the cluster state needed to explain each pod or template. */
 export async function observePods(
   api: ClusterApi,
   subjects: readonly PodSubject[],

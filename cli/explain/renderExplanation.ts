@@ -9,12 +9,12 @@ export interface Explanation {
   readonly name: string;
   /** `would-be-injected`: a manifest that has no agent yet and gets one when it is applied now. */
   readonly verdict: "injected" | "would-be-injected" | "not-injected";
-  /** Of the webhook that injected, or would. */
+  /** Version of the webhook that injected the pod, or would inject it. */
   readonly version?: string;
   readonly mode?: "container" | "native";
-  /** Why not. */
+  /** Why the pod is not injected. */
   readonly reason?: FindingCode;
-  /** Problems first; when the pod is not injected, the reason is the first of all. */
+  /** Problems first. If the pod is not injected, the first finding is the reason. */
   readonly findings: readonly Finding[];
 }
 
@@ -38,7 +38,7 @@ function renderOne(explanation: Explanation, told: ReadonlySet<string>): readonl
   ];
 }
 
-/** Explanations for people. What several pods share, such as a problem of the webhook, comes first and once. */
+/** Renders explanations as text. Findings that several pods share, such as webhook problems, appear once, first. */
 export function renderExplanations(explanations: readonly Explanation[]): string {
   const groups = Map.groupBy(
     explanations.flatMap(({ findings }) => findings),

@@ -7,20 +7,20 @@ import { countedBy, type ResourceQuota } from "../../webhook/inject/resources/Re
 export interface QuotaShare {
   readonly namespace: string;
   readonly pod: unknown;
-  /** How many of them there are to be. */
+  /** The desired number of pods. */
   readonly replicas: number;
-  /** The quotas' usage has them already. */
+  /** The quotas' usage already includes these pods. */
   readonly counted: boolean;
 }
 
 /**
- * Divides what is left of quotas among the pods of a stream: all of its pods count, and each replica of a workload may
- * have as much more as the others. Agents that were granted count from then on.
+ * Divides the remaining quota among the pods of a stream. All pods count as usage, and each replica of a workload gets
+ * an equal share of the rest. Agents count as usage once they are granted.
  */
 export class QuotaShares {
   readonly #minor: number;
   readonly #limits: ReadonlyMap<string, NamespaceLimits>;
-  /** By namespace, name of the quota and what it counts. */
+  /** Planned usage by namespace, quota name and resource. */
   readonly #planned = new Map<string, number>();
 
   constructor(limits: ReadonlyMap<string, NamespaceLimits>, shares: readonly QuotaShare[], minor: number) {
@@ -30,7 +30,7 @@ export class QuotaShares {
       if (!share.counted) this.#count(share, this.#demandOf(share, share.pod), undefined);
   }
 
-  /** The limits of the namespace as they are for one of these pods, all others being there. */
+  /** The namespace's limits for one of these pods, assuming that all other pods exist. */
   limitsFor(share: QuotaShare): NamespaceLimits | undefined {
     const limits = this.#limits.get(share.namespace);
     const demand = this.#demandOf(share, share.pod);
@@ -38,7 +38,7 @@ export class QuotaShares {
     return { ...limits, quotas: limits.quotas.map((quota) => this.#shareOf(share, quota, demand)) };
   }
 
-  /** The pods of this template have an agent from now on. */
+  /** Adds the agents of this template's pods to the planned usage. */
   grant(share: QuotaShare, injected: unknown): void {
     this.#count(share, this.#demandOf(share, injected), this.#demandOf(share, share.pod));
   }

@@ -32,18 +32,18 @@ Usage: kubectl stellar-peers inject -f FILE --image IMAGE [OPTIONS]
 
 Reads Pods, Deployments, StatefulSets, DaemonSets, ReplicaSets, ReplicationControllers, PodTemplates, Jobs, CronJobs, Argo
 Rollouts, OpenShift DeploymentConfigs and OpenKruise workloads, also within Lists, as YAML or JSON in UTF-8. All documents
-are written to standard output; those without a pod to inject come out as they went in. What was done about each pod, or
-why nothing was, goes to standard error; so does each object of another kind that has a pod template.
+are written to standard output; those without a pod to inject are unchanged. Standard error shows whether each pod was
+injected or why not, and lists objects of other kinds that have a pod template.
 
-A namespace counts as enabled, unless the same file has it with other labels. The agent's resources follow the
-LimitRanges and ResourceQuotas in the file; where nothing fits, a pod gets no agent.
+A namespace counts as enabled, unless the same file defines it with other labels. The agent's resources follow the
+LimitRanges and ResourceQuotas in the file; if the agent does not fit, the pod is not injected.
 
   -f, --filename FILE         The manifests; - is standard input.
       --image IMAGE           The agent's image.
-      --from-cluster          Follow the LimitRanges and ResourceQuotas of the cluster, too.
+      --from-cluster          Also respect the cluster's LimitRanges and ResourceQuotas.
 ${clusterHelp}
-  -n, --namespace NAMESPACE   Of objects that name none (default "default").
-      --set NAME=VALUE        One of the webhook's settings, below; may be given again and again.
+  -n, --namespace NAMESPACE   The namespace for objects without one (default "default").
+      --set NAME=VALUE        One of the webhook's settings, below; can be repeated.
       --server-version 1.37   The Kubernetes version that the manifests are for (default 1.37).
 
 Example:
@@ -63,7 +63,7 @@ const options = {
   set: { type: "string", multiple: true },
 } as const;
 
-/** `minor` of `1.37`, `v1.37` or `1.37.2`. @throws UsageError */
+/** Reads the minor version from `1.37`, `v1.37` or `1.37.2`. @throws UsageError */
 function readServerVersion(text: string): number {
   const match = /^v?1\.(\d{1,3})(\.\d+)?([-+].*)?$/.exec(text);
   if (!match) throw new UsageError(`--server-version ${text}: must be a version of Kubernetes, such as 1.37`);
@@ -76,13 +76,13 @@ function readPair(pair: string): readonly [string, string] {
   const name = pair.slice(0, equals);
   const known = Object.keys(settingsByVariable(injectionVariables));
   if (!known.includes(name))
-    throw new UsageError(`--set ${name}: there is no such setting; there are ${known.join(", ")}`);
+    throw new UsageError(`--set ${name}: there is no such setting; valid settings are ${known.join(", ")}`);
   return [name, pair.slice(equals + 1)];
 }
 
 /**
- * The webhook's settings out of `--set NAME=VALUE` and `--image`.
- * @throws UsageError, or ConfigurationError with every wrong value
+ * Builds the webhook's settings from `--set NAME=VALUE` and `--image`.
+ * @throws UsageError, or ConfigurationError with every invalid value
  */
 function readInjectionSettings(
   pairs: readonly string[],
@@ -103,10 +103,10 @@ async function run(args: readonly string[], terminal: Terminal): Promise<undefin
   const [file, ...others] = values.filename ?? [];
   if (positionals.length > 0)
     throw new UsageError(
-      `${positionals.join(" ")}: manifests are given with -f FILE, or -f - for standard input`,
+      `${positionals.join(" ")}: specify manifests with -f FILE, or -f - for standard input`,
     );
   if (file === undefined) throw new UsageError("-f FILE is missing; -f - is standard input");
-  if (others.length > 0) throw new UsageError("there can be one -f; run inject once for each file");
+  if (others.length > 0) throw new UsageError("only one -f is allowed; run inject once for each file");
   const source = file === "-" ? "standard input" : file;
   const injection = {
     settings: readInjectionSettings(values.set ?? [], values.image, version),
@@ -122,7 +122,7 @@ async function run(args: readonly string[], terminal: Terminal): Promise<undefin
   if (reports.some(({ decision }) => decision.action === "reject"))
     throw new CommandError("a pod has to be corrected first, see above; nothing was written");
   if (reports.length === 0 && remarks.length === 0)
-    terminal.stderr(`${source}: there is no pod and no workload in it\n`);
+    terminal.stderr(`${source}: no pods or workloads found\n`);
   terminal.passOn(text);
 }
 

@@ -9,7 +9,7 @@ import { type ManifestPart, flattenLists, parseManifests } from "../manifest/par
 import { QuotaShares } from "./QuotaShares.ts";
 import { type ClusterLimits, readLimits, readNamespaces } from "./readLimits.ts";
 
-/** What was done about one pod of a manifest. */
+/** The outcome for one pod of a manifest. */
 export interface InjectionReport {
   readonly kind: string;
   readonly namespace: string;
@@ -25,7 +25,7 @@ function outcome({ decision }: InjectionReport): string {
   return `${verdict}: ${decision.reason}: ${skipReasons[decision.reason]} (${decision.detail})`;
 }
 
-/** What was done about one pod, a line for each thing to say. */
+/** One line for the pod's outcome, and one for each warning. */
 export function describeReport(report: InjectionReport): readonly string[] {
   const { kind, namespace, name, decision } = report;
   return [
@@ -36,11 +36,11 @@ export function describeReport(report: InjectionReport): readonly string[] {
 
 export interface ManifestInjection extends Partial<ClusterLimits> {
   readonly settings: InjectionSettings;
-  /** `minor` of the API server that the manifests are for. */
+  /** Minor version of the target API server. */
   readonly serverMinor: number;
-  /** Of objects that name none. */
+  /** The default for objects without a namespace. */
   readonly namespace: string;
-  /** Of the manifests, for messages. */
+  /** Name of the input, for messages. */
   readonly source: string;
 }
 
@@ -48,13 +48,13 @@ export interface InjectedManifests {
   readonly text: string;
   /** One for each pod, in the order of the manifests. */
   readonly reports: readonly InjectionReport[];
-  /** Sentences about objects that are not understood. */
+  /** Messages about unsupported objects. */
   readonly remarks: readonly string[];
 }
 
 type Limits = ReadonlyMap<string, NamespaceLimits>;
 
-/** Of two sources; where both have an object of one name, the stream's is the one that will be there. */
+/** If both sources have an object with the same name, the stream's object wins, because it will be applied. */
 function mergeLimits(cluster: Limits, stream: Limits): Limits {
   const merged = new Map(cluster);
   for (const [namespace, { ranges, quotas }] of stream) {
@@ -73,7 +73,7 @@ function mergeLimits(cluster: Limits, stream: Limits): Limits {
 
 interface PlannedTemplate {
   readonly template: PodTemplate;
-  /** Of the object that holds it. */
+  /** Namespace of the object that contains the template. */
   readonly namespace: string;
   readonly decision: InjectionDecision;
 }
@@ -84,7 +84,7 @@ interface NamespaceFacts {
   readonly limits: ReadonlyMap<string, NamespaceLimits>;
 }
 
-/** A pod as it is with an agent: what quotas count of that is the one container more. */
+/** The pod with the agent's container added, which is the only part of the patch that quotas count. */
 function withAgent(pod: unknown, decision: InjectionDecision): unknown {
   if (decision.action !== "inject") return pod;
   const container = decision.patch.find(({ path }) => /^\/spec\/(initC|c)ontainers/.test(path));
@@ -95,8 +95,8 @@ function withAgent(pod: unknown, decision: InjectionDecision): unknown {
 }
 
 /**
- * Decides on each pod template of a stream, in order, by the rules of the webhook, as if all of them were applied
- * together: what the pods of one take of a quota is gone for the next.
+ * Applies the webhook's rules to each pod template in order, as if the whole stream were applied together. Quota that
+ * one template uses is not available to the next.
  */
 function planTemplates(
   templates: readonly PodTemplate[],
@@ -138,22 +138,21 @@ function injectPart(part: ManifestPart, planned: readonly PlannedTemplate[], sou
   const text = editDocument(part.source, part.document, additions);
   if (text !== undefined) return text;
   throw new CommandError(
-    `${source}, line ${part.line}: the agent can't be added to this document without changing more than that; write it without anchors, tags and keys that begin with "?"`,
+    `${source}, line ${part.line}: the agent can't be added to this document without other changes; write it without anchors, tags and keys that begin with "?"`,
   );
 }
 
 /**
- * Adds the agent to the pods in a stream of YAML or JSON, by the rules of the webhook. A namespace counts as enabled
- * unless the stream itself has it with other labels; LimitRanges and quotas in the stream are followed. Documents
- * without a pod to inject come out as they went in, byte for byte; in the others, text is added, and nothing else
- * changes but a null that is filled or an alias that is written out. @throws CommandError when the stream can't be
- * read, or a document can't be added to.
+ * Adds the agent to the pods in a YAML or JSON stream, following the webhook's rules. A namespace counts as enabled
+ * unless the stream defines it with other labels. LimitRanges and quotas in the stream apply. Documents without a pod
+ * to inject are preserved byte for byte. Other documents only gain text, except that a null may be replaced or an alias
+ * expanded. @throws CommandError if the stream can't be parsed or a document can't be edited.
  */
 export function injectManifests(text: string, options: ManifestInjection): InjectedManifests {
   const { source, namespace } = options;
   const parts = parseManifests(source, text);
   if (parts.map((part) => part.source).join("") !== text)
-    throw new CommandError(`${source}: its documents, joined, are not what was read; nothing was written`);
+    throw new CommandError(`${source}: the parsed documents do not match the input; nothing was written`);
   const objects = flattenLists(parts.map(({ document }) => document?.value));
   const found = parts.map(({ document }) => findPodTemplates(document?.value));
   const planned = planTemplates(

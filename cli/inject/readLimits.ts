@@ -11,7 +11,7 @@ import { CommandError, type Terminal } from "../Command.ts";
 import { findPodTemplates, type PodTemplate } from "../manifest/findPodTemplates.ts";
 import { parseManifests } from "../manifest/parseManifests.ts";
 
-/** The LimitRanges and ResourceQuotas among some objects, by namespace; `fallback`: of those that name none. */
+/** Groups the LimitRanges and ResourceQuotas in `objects` by namespace. `fallback` is the default namespace. */
 export function readLimits(
   objects: readonly Fields[],
   fallback: string,
@@ -31,7 +31,7 @@ export function readLimits(
 
 type Labels = Readonly<Record<string, string>>;
 
-/** The labels of the Namespaces among some objects, by name. */
+/** The labels of each Namespace in `objects`, by name. */
 export function readNamespaces(
   objects: readonly Readonly<Record<string, unknown>>[],
 ): ReadonlyMap<string, Labels> {
@@ -44,11 +44,11 @@ export function readNamespaces(
   return namespaces;
 }
 
-/** What the cluster says about the pods of a stream. */
+/** The cluster state that affects the pods of a stream. */
 export interface ClusterLimits {
   /** By namespace, in addition to those in the stream. */
   readonly limits: ReadonlyMap<string, NamespaceLimits>;
-  /** `KIND NAMESPACE/NAME` of workloads that are in the cluster: its quotas count their pods. */
+  /** `KIND NAMESPACE/NAME` of workloads that already exist, whose pods the cluster's quotas already count. */
   readonly existing: ReadonlySet<string>;
 }
 
@@ -64,8 +64,8 @@ async function exists(
 }
 
 /**
- * The LimitRanges and quotas of the namespaces that a stream's pods are for, and which of its workloads exist. What
- * does not exist, or may not be read, counts as new. @throws CommandError when LimitRanges or quotas may not be read
+ * Reads the LimitRanges and quotas of the stream's namespaces, and which of its workloads exist. A missing or
+ * unreadable workload counts as new. @throws CommandError if reading LimitRanges or quotas is forbidden
  */
 export async function readClusterLimits(
   text: string,

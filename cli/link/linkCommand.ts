@@ -22,12 +22,12 @@ else, and prints the Secret that the other cluster needs.
 Usage: kubectl stellar-peers link --context EAST --name east | kubectl --context WEST apply -f -
 
       --name NAME             What the other cluster calls this one (default: the context's name).
-      --for NAME              Name of the other cluster: gives it an account that can be revoked alone.
-      --all                   Not only validators with an external address: pods can be reached from there.
+      --for NAME              Name of the other cluster: gives it an account that can be revoked separately.
+      --all                   Include validators without an external address, if the other cluster can reach pod IPs.
       --server URL            Address of this API server, seen from there (default: the kubeconfig's).
-      --expires DURATION      Use a token that expires, such as 720h; link again before.
-  -n, --namespace NAMESPACE   Of the release, if this cluster has several.
-      --to NAMESPACE          Of the release in the other cluster, if it has another namespace.
+      --expires DURATION      Use a token that expires, such as 720h; link again before it does.
+  -n, --namespace NAMESPACE   The release's namespace, if this cluster has several.
+      --to NAMESPACE          The release's namespace in the other cluster, if it differs.
 ${clusterHelp}
 
 The other release must name this cluster in its value provisioner.linkedClusters. Link both ways.
@@ -44,10 +44,10 @@ const options = {
   to: { type: "string" },
 } as const;
 
-/** Name of the account and its objects; with `--for` followed by the other cluster's. */
+/** Name of the account and its objects. `--for` appends the other cluster's name. */
 const reader = "stellar-peers-reader";
 
-/** Milliseconds for kube-controller-manager to make a token, and between two looks. */
+/** How long to wait for kube-controller-manager to issue a token, and the polling interval, in milliseconds. */
 const tokenDeadline = 10_000;
 const pause = 200;
 
@@ -65,7 +65,7 @@ async function untilToken(api: ClusterClient, { name, namespace }: ReaderOptions
 
 interface Token {
   readonly token: string;
-  /** When it expires, if that is earlier than asked. */
+  /** When the token expires, if that is earlier than requested. */
   readonly earlyEnd?: string;
 }
 
@@ -97,16 +97,17 @@ async function createToken(
     readonly spec: typeof spec;
     readonly status: { readonly token: string; readonly expirationTimestamp: string };
   };
-  // The answer's spec has the shortened time (Kubernetes 1.37, pkg/registry/core/serviceaccount/storage/token.go).
+  // The response's spec has the shortened lifetime (Kubernetes 1.37,
+  // pkg/registry/core/serviceaccount/storage/token.go).
   const isShortened = granted.expirationSeconds < spec.expirationSeconds;
   return { token: status.token, ...(isShortened && { earlyEnd: status.expirationTimestamp }) };
 }
 
-/** The server's entry for a kubeconfig elsewhere. @throws CommandError */
+/** This server's entry for the other cluster's kubeconfig. @throws CommandError */
 async function describeServer(cluster: KubeconfigCluster | null, address: string | undefined) {
   const { caData, caFile, server = "", skipTLSVerify = false, tlsServerName } = cluster ?? {};
   if (skipTLSVerify)
-    throw new CommandError("the kubeconfig must not skip the check of the server's certificate");
+    throw new CommandError("the kubeconfig must not skip verification of the server's certificate");
   const ca = caData ?? (caFile ? (await readFile(caFile)).toString("base64") : undefined);
   return {
     server: address ?? server,
@@ -122,7 +123,7 @@ async function readPeers(api: ClusterClient, list: { namespace: string; name: st
   return parsed?.ok ? parsed.document.peers : undefined;
 }
 
-/** What the user should know before the other cluster does. */
+/** Warnings and hints that the user should see before applying the link. */
 function* remarks(address: string, peers: readonly Peer[] | undefined, all: boolean): Generator<string> {
   const { hostname = "" } = URL.parse(address) ?? {};
   if (/^(localhost|127\..*|0\.0\.0\.0|\[::1?\])$/.test(hostname))
@@ -137,16 +138,16 @@ function* remarks(address: string, peers: readonly Peer[] | undefined, all: bool
     yield `${external.length} of ${own.length} listed validators have an external address; the others need the annotation peer-discovery.stellar.org/advertise-address, or --all`;
 }
 
-/** Where the list is. @throws CommandError unless one release is meant */
+/** Locates the list. @throws CommandError unless exactly one release matches */
 async function findList(api: ClusterClient, namespace: string | undefined, { signal }: CallOptions) {
   const observed = await observeInstallations(api, signal);
   const releases = observed.state === "seen" ? observed.value.map(deployedSettings) : [];
-  // Without the right to see releases, it is a matter of faith.
+  // Without permission to read releases, assume the chart's defaults.
   if (observed.state === "unknown") releases.push(deployedSettings(undefined));
   const [first, ...others] = releases.filter(
     ({ peersNamespace }) => namespace === undefined || peersNamespace === namespace,
   );
-  if (!first) throw new CommandError("this cluster has no release of the chart there: install it first");
+  if (!first) throw new CommandError("this cluster has no matching release of the chart: install it first");
   if (others.length > 0)
     throw new CommandError("this cluster has several releases: choose one with --namespace");
   return { namespace: first.peersNamespace, name: first.peersConfigMap };
@@ -170,7 +171,7 @@ async function run(args: readonly string[], terminal: Terminal): Promise<undefin
     terminal.stdout(renderLink({ cluster, namespace, server: entry, token, list, mirrorsAll: all }));
     if (earlyEnd !== undefined)
       terminal.stderr(
-        `warning: the token expires at ${earlyEnd}, earlier than asked: the API server limits how long tokens are valid\n`,
+        `warning: the token expires at ${earlyEnd}, earlier than requested: the API server limits how long tokens are valid\n`,
       );
     for (const remark of remarks(entry.server, await readPeers(api, list, call), all))
       terminal.stderr(`${remark}\n`);

@@ -2,17 +2,17 @@ import { stringify } from "yaml";
 import { labels, names } from "../../lib/contract/names.ts";
 import type { KubeObject } from "../../lib/kube/KubeObject.ts";
 
-/** Whom the account is for, and which list it may read. */
+/** Identifies the account and the list that it may read. */
 export interface ReaderOptions {
   readonly namespace: string;
-  /** Of all these objects. */
+  /** Name of the account and all its objects. */
   readonly name: string;
   readonly configMap: string;
 }
 
 const rbac = "rbac.authorization.k8s.io";
 
-/** The account that another cluster reads the list with, and its only right. */
+/** The account that another cluster uses to read the list, and its only permission. */
 export function readerObjects({ configMap, name, namespace }: ReaderOptions): readonly KubeObject[] {
   const metadata = { name, namespace, labels: { [labels.managedBy]: names.manager } };
   const role = {
@@ -53,9 +53,9 @@ export function tokenSecret({ name, namespace }: ReaderOptions): KubeObject {
 export interface LinkOptions {
   /** What the other cluster calls this one. */
   readonly cluster: string;
-  /** Of the release in the other cluster. */
+  /** Namespace of the release in the other cluster. */
   readonly namespace: string;
-  /** As in a kubeconfig: `server`, and what TLS needs. */
+  /** `server` and the TLS fields, as in a kubeconfig. */
   readonly server: Readonly<Record<string, string>>;
   readonly token: string;
   /** The list in this cluster. */

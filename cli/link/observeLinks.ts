@@ -11,7 +11,7 @@ import { type Finding, notVisible } from "../Finding.ts";
 
 const deadline = 5_000;
 
-/** One entry of the webhook's `/links`, leniently: another version lacks a field or has more. */
+/** Parses one entry of the webhook's `/links` leniently, because other versions may have different fields. */
 function readLinkStatus(value: unknown): readonly LinkStatus[] {
   const { ageSeconds, cluster, detail, expiresAt, listed, mirrored, problem } = readRecord(value) ?? {};
   if (typeof cluster !== "string") return [];
@@ -38,7 +38,7 @@ async function ask(api: ClusterApi, pod: PodPort, signal: AbortSignal): Promise<
   }
 }
 
-/** What the provisioner of a release knows of linked clusters; `absent`: the release names none. */
+/** Reads the status of linked clusters from a release's provisioner. `absent`: the release has no links. */
 export async function observeLinks(
   api: ClusterApi,
   installation: Installation | undefined,

@@ -8,9 +8,9 @@ import { plainValue, yamlOptions } from "./yamlOptions.ts";
 
 /** Something to be added to a document. */
 export interface Addition {
-  /** Of the map or the list that grows. */
+  /** Path of the map or list to add to. */
   readonly target: readonly (string | number)[];
-  /** Of a map; none: at the end of a list. */
+  /** The key to set in a map. If absent, the value is appended to a list. */
   readonly key?: string;
   readonly value: unknown;
 }
@@ -19,7 +19,7 @@ function child(value: unknown, key: string | number): unknown {
   return Array.isArray(value) ? (value as unknown[])[Number(key)] : readRecord(value)?.[key];
 }
 
-/** Plain data with all that is added. The data given is left as it is. */
+/** Returns a copy of the plain data with the additions applied. */
 export function addToValue(value: unknown, additions: readonly Addition[]): unknown {
   const copy = structuredClone(value);
   for (const { target, key, value: added } of additions) {
@@ -34,7 +34,7 @@ function unescape(part: string): string {
   return part.replaceAll("~1", "/").replaceAll("~0", "~");
 }
 
-/** An operation on what stands at `base`, as an addition to the whole document. */
+/** Converts a patch operation relative to `base` into an addition to the whole document. */
 export function readAddition(base: readonly (string | number)[], operation: JsonPatchOperation): Addition {
   const parts = operation.path.split("/").slice(1).map(unescape);
   const last = parts.pop() ?? "";
@@ -52,8 +52,8 @@ function says(text: string, format: ManifestDocument["format"], wanted: unknown)
 }
 
 /**
- * A document's text with all that is added, by insertions into the text as it is. Whatever is returned was read back
- * and says exactly what it should; undefined where insertions can't say it.
+ * Inserts the additions into a document's text, then parses the result to verify it. Returns undefined if insertions
+ * can't produce exactly the wanted value.
  */
 export function editDocument(
   source: string,

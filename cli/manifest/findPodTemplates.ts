@@ -1,6 +1,6 @@
 import { type Fields, readRecord } from "../../lib/contract/readFields.ts";
 
-/** Where an object of each kind keeps its pod, by the group of its API. */
+/** The path of the pod template, by API group and kind. */
 const workloads: Readonly<Record<string, readonly string[]>> = {
   "/Pod": [],
   "/PodTemplate": ["template"],
@@ -18,25 +18,25 @@ const workloads: Readonly<Record<string, readonly string[]>> = {
   "batch/Job": ["spec", "template"],
 };
 
-/** A pod, or what a workload makes pods of, found in a manifest. */
+/** A pod or a workload's pod template, found in a manifest. */
 export interface PodTemplate {
   readonly apiVersion: string;
-  /** Of the object that holds it: `Pod`, `StatefulSet`, … . */
+  /** Kind of the containing object, such as `Pod` or `StatefulSet`. */
   readonly kind: string;
   readonly name: string;
-  /** Absent: the manifest says none. */
+  /** Undefined if the manifest sets no namespace. */
   readonly namespace: string | undefined;
-  /** Where in the document it stands. */
+  /** The template's path in the document. */
   readonly path: readonly (string | number)[];
-  /** As planInjection takes it. */
+  /** The input for planInjection. */
   readonly pod: unknown;
   /** Names of the volumes that the workload adds to its pods: a StatefulSet's claim templates. */
   readonly claims: readonly string[];
-  /** How many pods there are to be of it; 1 where that is not said. */
+  /** The desired number of pods; 1 by default. */
   readonly replicas: number;
 }
 
-/** A pod template in an object whose kind is not known to make pods of it. */
+/** A pod template in an object that is not a known workload kind. */
 interface UnknownTemplate {
   readonly apiVersion: string;
   readonly kind: string;
@@ -46,7 +46,7 @@ interface UnknownTemplate {
   readonly where: string;
 }
 
-/** How deep templates are looked for. */
+/** Maximum depth of the search for templates. */
 const deepest = 8;
 
 function isPodTemplate(value: Readonly<Record<string, unknown>>): boolean {
@@ -59,8 +59,8 @@ function isPodTemplate(value: Readonly<Record<string, unknown>>): boolean {
 }
 
 /**
- * Where an object has what looks like a pod, or refers to another workload's: at any place, since any kind may be
- * meant.
+ * Finds the paths of anything that looks like a pod template or refers to another workload's template. Searches the
+ * whole object, because it can be of any kind.
  */
 function findUnknownTemplates(object: unknown, path: readonly (string | number)[] = []): readonly string[] {
   if (path.length > deepest) return [];
@@ -73,17 +73,17 @@ function findUnknownTemplates(object: unknown, path: readonly (string | number)[
   return Object.entries(record).flatMap(([key, value]) => findUnknownTemplates(value, [...path, key]));
 }
 
-/** Says so, for the person who gave the manifest. */
+/** The message that tells the user about an unsupported template. */
 export function describeUnknownTemplate(template: UnknownTemplate, fallback: string): string {
   const { apiVersion, kind, name, namespace = fallback, where } = template;
-  return `${kind} ${namespace}/${name}: not understood: ${apiVersion} ${kind} has a pod template at ${where}, and is not known to make its pods of it; nothing was added there, and only the webhook can add an agent to its pods`;
+  return `${kind} ${namespace}/${name}: not understood: ${apiVersion} ${kind} has a pod template at ${where}, but is not a known workload kind; nothing was added there, and only the webhook can add an agent to its pods`;
 }
 
 type Path = readonly (string | number)[];
 
 export interface FoundTemplates {
   readonly templates: readonly PodTemplate[];
-  /** In objects of kinds that are not known to make pods. */
+  /** Templates in objects that are not known workload kinds. */
   readonly unknown: readonly UnknownTemplate[];
 }
 
@@ -146,7 +146,7 @@ function findIn(object: Fields, path: Path): FoundTemplates {
   return { templates: [template], unknown: [] };
 }
 
-/** The pods in one object, which may be a List of objects; none when it is of a kind that has none. */
+/** Finds the pod templates, if any, in an object or a List of objects. */
 export function findPodTemplates(object: unknown, path: Path = []): FoundTemplates {
   const record = readRecord(object);
   if (!record) return { templates: [], unknown: [] };

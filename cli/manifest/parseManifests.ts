@@ -4,25 +4,25 @@ import { CommandError } from "../Command.ts";
 import { ManifestError, splitStream, type StreamSlice } from "./splitStream.ts";
 import { jsonOptions, plainValue, yamlOptions } from "./yamlOptions.ts";
 
-/** A document of a stream, as it was read. */
+/** A parsed document of a stream. */
 export interface ManifestDocument {
-  /** With the offsets of all nodes in the part's source. */
+  /** Includes each node's offsets in the part's source. */
   readonly tree: Document;
-  /** As plain data that shares nothing. */
+  /** Plain data without shared references. */
   readonly value: unknown;
   readonly format: "yaml" | "json";
 }
 
-/** A stretch of a stream. The sources of all parts, one after the other, are the stream. */
+/** A section of a stream. Concatenating the sources of all parts reproduces the stream. */
 export interface ManifestPart {
   readonly source: string;
-  /** Of the stream, from 1: where it begins. */
+  /** The line of the stream where the part begins, counted from 1. */
   readonly line: number;
-  /** Absent: comments, directives and document ends between documents. */
+  /** Absent for comments, directives and end markers between documents. */
   readonly document?: ManifestDocument;
 }
 
-/** The objects among some values, those in Lists one by one. */
+/** Returns the objects in `values`, replacing each List with its items. */
 export function flattenLists(values: readonly unknown[]): readonly Fields[] {
   return values.flatMap((value) => {
     const record = readRecord(value);
@@ -33,13 +33,13 @@ export function flattenLists(values: readonly unknown[]): readonly Fields[] {
   });
 }
 
-/** Mistakes that kubectl lets pass: text that goes on at its key's indent, where YAML asks for more. */
+/** Errors that kubectl tolerates: a value continues at its key's indentation, although YAML requires more. */
 const badIndent: ReadonlySet<ErrorCode> = new Set(["MISSING_CHAR", "MULTILINE_IMPLICIT_KEY", "BAD_INDENT"]);
 
 function describeMistake({ code, message }: YAMLParseError): string {
   const [first = ""] = message.split(/ at line \d+|\n/);
   if (!badIndent.has(code)) return first;
-  return `${first} (a text, a list or a map that goes on in the next line must be indented deeper than its key)`;
+  return `${first} (a string, list or map that continues on the next line must be indented deeper than its key)`;
 }
 
 function parseYaml(source: string, line: number): ManifestDocument {
@@ -73,8 +73,8 @@ function parseSlice(text: string, { start, end, content }: StreamSlice, line: nu
 }
 
 /**
- * Takes a stream of YAML or JSON apart into its documents and what stands between them. `name` is for messages.
- * @throws CommandError with the line of the first mistake.
+ * Splits a YAML or JSON stream into its documents and the text between them. `name` is for messages.
+ * @throws CommandError with the line of the first error.
  */
 export function parseManifests(name: string, text: string): readonly ManifestPart[] {
   const parts: ManifestPart[] = [];

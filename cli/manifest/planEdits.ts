@@ -17,19 +17,18 @@ import { readRecord } from "../../lib/contract/readFields.ts";
 import { endOfBlock, indentsLists, nextLine, writeBlock } from "./yamlBlock.ts";
 import { plainValue } from "./yamlOptions.ts";
 
-/** A change of a text at one place. */
+/** An edit at one offset of a text. */
 interface TextEdit {
   readonly at: number;
-  /** Characters that go: of a null, or of an alias that is written out. */
+  /** Number of characters removed, when a null is replaced or an alias is expanded. */
   readonly removed: number;
   readonly text: string;
-  /** Whole lines: they begin in a line of their own. */
+  /** The text consists of whole lines, so it must start on a new line. */
   readonly lines: boolean;
-  /** Of the place in the document. Of several at one place, the deepest comes first. */
+  /** Nesting depth in the document. Among edits at the same offset, the deepest comes first. */
   readonly depth: number;
 }
 
-/** The text with all edits made. */
 export function applyEdits(source: string, edits: readonly TextEdit[], lineEnd: string): string {
   const ordered = edits.toSorted((a, b) => a.at - b.at || b.depth - a.depth);
   let result = "";
@@ -45,7 +44,7 @@ export function applyEdits(source: string, edits: readonly TextEdit[], lineEnd: 
 
 type Entry = readonly [key: string | undefined, value: unknown];
 
-/** What a place in a document says, and what it is to say. */
+/** The current and the wanted value of a node. */
 interface Change {
   readonly old: unknown;
   readonly wanted: unknown;
@@ -70,9 +69,8 @@ function isNull(node: unknown): boolean {
 }
 
 /**
- * Plans how a document's text is extended: entries are put behind those that are there, a null or a text is replaced,
- * and an alias is written out where its anchor grows without it, or it without its anchor. All else stays, byte for
- * byte.
+ * Plans the edits to a document's text. It appends entries, replaces nulls and strings, and expands an alias whose
+ * value no longer matches its anchor. Everything else is preserved byte for byte.
  */
 class EditPlan {
   readonly edits: TextEdit[] = [];
@@ -80,9 +78,9 @@ class EditPlan {
   readonly #document: Document;
   readonly #lineEnd: string;
   readonly #indentSeq: boolean;
-  /** What each anchored node is to say. Anchors come before their aliases. */
+  /** The wanted value of each anchored node. Anchors come before their aliases. */
   readonly #anchored = new Map<unknown, unknown>();
-  /** False: something would have to change that is neither. */
+  /** False if a change needs an unsupported kind of edit. */
   complete = true;
 
   constructor(source: string, document: Document, lineEnd: string) {
@@ -151,7 +149,7 @@ class EditPlan {
     return this.#fillBlock(pair, change);
   }
 
-  /** In the place of a null, in flow style. */
+  /** Replaces a null in flow style. */
   #fillFlow({ key, value }: Pair, { wanted, depth }: Change): void {
     const [start, end] = (isNode(value) ? value.range : undefined) ?? [];
     const keyEnd = isNode(key) ? key.range?.[1] : undefined;
@@ -164,7 +162,7 @@ class EditPlan {
     return this.#push({ at: start, removed: end - start, text: `${space}${json}`, depth });
   }
 
-  /** Under the key of a null. */
+  /** Replaces a null with a block below its key. */
   #fillBlock({ key, value }: Pair, { wanted, depth }: Change): void {
     const keyRange = isNode(key) ? key.range : undefined;
     if (!keyRange) return this.#giveUp();
@@ -187,7 +185,7 @@ class EditPlan {
     return node.flow === true ? this.#growFlow(node, entries, depth) : this.#growBlock(node, entries, depth);
   }
 
-  /** Behind the last entry of `{…}` or `[…]`, as JSON, which is YAML too. */
+  /** Appends entries to `{…}` or `[…]` as JSON, which is also valid YAML. */
   #growFlow(node: YAMLMap | YAMLSeq, entries: readonly Entry[], depth: number): void {
     const texts = entries.map(([key, value]) =>
       key === undefined ? JSON.stringify(value) : `${JSON.stringify(key)}: ${JSON.stringify(value)}`,
@@ -230,7 +228,7 @@ class EditPlan {
   }
 }
 
-/** Of an item of a list or map: a pair goes from its key to its value. */
+/** The range of a list or map item. A pair spans its key and its value. */
 function rangeOf(item: unknown): { readonly start: number; readonly end: number } | undefined {
   const [from, to]: readonly unknown[] = isPair(item) ? [item.key, item.value ?? item.key] : [item, item];
   if (!isNode(from) || !isNode(to) || !from.range || !to.range) return undefined;
@@ -238,8 +236,8 @@ function rangeOf(item: unknown): { readonly start: number; readonly end: number 
 }
 
 /**
- * The edits that extend a document's text to what is wanted. Undefined where that
- * can't be had by insertions. The result has to be read back before it is used.
+ * The edits that give a document the wanted value; undefined if insertions can't do that. The caller must parse the
+ * edited text to verify it.
  */
 export function planEdits(
   source: string,

@@ -1,6 +1,6 @@
 /**
- * Where the JSON object ends that begins at `from`, white space aside; undefined where none begins or it has no end.
- * What is in it is not checked.
+ * Finds the end of the JSON object that begins at `from`, ignoring whitespace. Undefined if there is no object or it is
+ * not closed. Does not validate the content.
  */
 export function endOfJson(text: string, from: number): number | undefined {
   const token = /"(?:[^"\\]|\\.)*"|[[\]{}]|[^\s"[\]{}]+|\s+/gs;
@@ -17,10 +17,10 @@ export function endOfJson(text: string, from: number): number | undefined {
   return undefined;
 }
 
-/** A mistake in a stream of manifests. */
+/** An error in a stream of manifests. */
 export class ManifestError extends Error {
   override readonly name = "ManifestError";
-  /** Of the stream, from 1. */
+  /** Line in the stream, counted from 1. */
   readonly line: number;
 
   constructor(line: number, message: string) {
@@ -29,15 +29,15 @@ export class ManifestError extends Error {
   }
 }
 
-/** A stretch of a stream, by offsets. */
+/** The offsets of a section of a stream. */
 export interface StreamSlice {
   readonly start: number;
   readonly end: number;
-  /** `between`: comments, directives and document ends, with no document. */
+  /** `between`: only comments, directives and end markers. */
   readonly content: "yaml" | "json" | "between";
 }
 
-// JavaScript's multiline mode knows more line ends than kubectl, which knows "\n" alone.
+// JavaScript's multiline mode recognizes several line endings, but kubectl recognizes only "\n".
 const separators = /(?<![^\n])---([^\n]*)/g;
 
 const documentEnd = /(?<![^\n])\.\.\.(?=[ \t\r\n]|$)[^\n]*\n?/;
@@ -59,7 +59,7 @@ function refuseByteOrderMarks(text: string): void {
   if (at)
     throw new ManifestError(
       lineAt(text, at.index + 1),
-      "a byte-order mark stands in the middle, where kubectl would not see the document behind it; remove it",
+      "a byte-order mark in the middle of the input hides the next document from kubectl; remove it",
     );
 }
 
@@ -71,7 +71,7 @@ function documentStarts(text: string, from: number): readonly number[] {
     if (behind !== "" && !behind.startsWith("#"))
       throw new ManifestError(
         lineAt(text, index),
-        `${JSON.stringify(behind.slice(0, 40))} stands behind ---, where kubectl takes nothing but a comment`,
+        `${JSON.stringify(behind.slice(0, 40))} follows ---, where kubectl allows only a comment`,
       );
     starts.add(index);
   }
@@ -87,7 +87,7 @@ function isJson(text: string): boolean {
   }
 }
 
-/** The ends of JSON objects that follow each other from `start` on; none where anything else is among them. */
+/** The end offsets of consecutive JSON objects from `start`. Empty if the range contains anything else. */
 function jsonEnds(text: string, start: number, end: number): readonly number[] {
   const ends: number[] = [];
   for (let from = start; text.slice(from, end).trim() !== ""; from = ends.at(-1) ?? end) {
@@ -95,7 +95,7 @@ function jsonEnds(text: string, start: number, end: number): readonly number[] {
     if (next === undefined || next > end || !isJson(text.slice(from, next))) return [];
     ends.push(next);
   }
-  // White space at the end belongs to the last one.
+  // Trailing whitespace belongs to the last object.
   return ends.length === 0 ? [] : [...ends.slice(0, -1), end];
 }
 
@@ -124,9 +124,9 @@ function sliceDocument(text: string, start: number, end: number): readonly Strea
 }
 
 /**
- * Takes a stream apart where kubectl does (k8s.io/apimachinery v0.37, pkg/util/yaml/decoder.go): at lines of three
- * dashes with nothing but a comment behind them, and between JSON objects. The slices, one after the other, are the
- * stream. @throws ManifestError where kubectl would fail, or would not see a document
+ * Splits a stream as kubectl does (k8s.io/apimachinery v0.37, pkg/util/yaml/decoder.go): at lines of three dashes
+ * followed by at most a comment, and between JSON objects. Concatenating the slices reproduces the stream. @throws
+ * ManifestError if kubectl would fail or miss a document
  */
 export function splitStream(text: string): readonly StreamSlice[] {
   refuseByteOrderMarks(text);

@@ -8,7 +8,7 @@ function lastOffset(node: Node): number | undefined {
   return isNode(child) ? lastOffset(child) : undefined;
 }
 
-/** The start of the line after the one that `offset` is on, or is right behind. */
+/** The start of the next line, or `offset` itself if it directly follows a newline. */
 export function nextLine(source: string, offset: number): number {
   if (offset > 0 && source[offset - 1] === "\n") return offset;
   const end = source.indexOf("\n", offset);
@@ -16,8 +16,8 @@ export function nextLine(source: string, offset: number): number {
 }
 
 /**
- * Where another entry of a list or map in block style can begin: after its last entry and the comments below that are
- * indented deeper than `column`, at which its entries stand.
+ * The offset at which to append to a block-style list or map: after its last entry and any comments below it that are
+ * indented deeper than `column`, the entries' column.
  */
 export function endOfBlock(source: string, node: Node, column: number): number | undefined {
   const offset = lastOffset(node);
@@ -47,7 +47,7 @@ export function indentsLists(source: string, document: Document): boolean {
   return result;
 }
 
-/** What every reader of YAML takes for a string without quotes; words and numbers of any version are not among it. */
+/** Strings that need no quotes in any YAML version, except for the reserved `words`. Never matches a number. */
 const plain = /^[A-Za-z/][\w./-]*(?:[:@][\w./-]+)*$/;
 
 const words = /^(?:y|n|yes|no|on|off|true|false|null)$/i;
@@ -55,7 +55,7 @@ const words = /^(?:y|n|yes|no|on|off|true|false|null)$/i;
 interface BlockStyle {
   /** Spaces before each line. */
   readonly column: number;
-  /** Lists stand deeper than their key. */
+  /** Indent lists below their key. */
   readonly indentSeq: boolean;
   readonly lineEnd: string;
 }

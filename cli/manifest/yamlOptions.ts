@@ -1,9 +1,6 @@
 import type { Document, Node, ScalarTag, Tags } from "yaml";
 
-/**
- * What a document, or a node of one, says, as JSON could say it: no value is part of two others. Throws when it is
- * endless or too large.
- */
+/** Converts a document or node to JSON data without shared references. Throws if it is circular or too large. */
 export function plainValue(node: Document | Node, document?: Document): unknown {
   const value: unknown = document ? (node as Node).toJS(document) : (node as Document).toJS();
   return JSON.parse(JSON.stringify(value) ?? "null") as unknown;
@@ -11,15 +8,15 @@ export function plainValue(node: Document | Node, document?: Document): unknown 
 
 type Tag = Tags[number];
 
-/** Kubernetes's parser knows neither: what looks like one is a string to it. */
+/** Excludes timestamps and times, which the Kubernetes parser reads as strings. */
 function isKnown(tag: Tag): boolean {
   if (typeof tag === "string") return true;
   return tag.tag !== "tag:yaml.org,2002:timestamp" && !("format" in tag && tag.format === "TIME");
 }
 
 /**
- * A lone y or n is more often meant as a string; Kubernetes refuses it where it has to be one, so that nothing hangs on
- * it.
+ * Reads a lone y or n as a string, which is usually the intent. This is safe, because Kubernetes rejects it in string
+ * fields.
  */
 function withoutLetters(tag: ScalarTag): ScalarTag {
   if (!tag.test) return tag;
@@ -40,8 +37,8 @@ function adapt(tag: Tag): Tag {
 }
 
 /**
- * YAML as Kubernetes reads it: version 1.1, in which 0644 is octal and `yes` is true, and of a key that is there twice
- * the last one counts. Numbers are written as they stood.
+ * YAML as Kubernetes reads it: version 1.1, in which 0644 is octal and `yes` is true. The last duplicate key wins.
+ * Numbers keep their original notation.
  */
 export const yamlOptions = {
   version: "1.1",
@@ -51,5 +48,5 @@ export const yamlOptions = {
   customTags: (tags: Tags): Tags => tags.filter(isKnown).map(adapt),
 } as const;
 
-/** JSON, read as YAML for the offsets of what stands in it. */
+/** Parses JSON as YAML to get the offsets of its nodes. */
 export const jsonOptions = { version: "1.2", schema: "json", uniqueKeys: false } as const;

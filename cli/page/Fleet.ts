@@ -1,6 +1,6 @@
 /**
- * What the page shows: one look at a fleet. The command line makes it and has made all control characters in it
- * visible. Texts are for people; the page compares only `id` and `state`.
+ * The snapshot of a fleet that the page shows. The CLI builds it and escapes all control characters. Strings are for
+ * display; the page compares only `id` and `state`.
  */
 export interface Fleet {
   /** RFC 3339. */
@@ -10,10 +10,10 @@ export interface Fleet {
   readonly facts: readonly Fact[];
   /** The most severe first. */
   readonly findings: readonly FindingKind[];
-  /** Of the enabled namespaces; the first row is the heading. */
+  /** Table of the enabled namespaces. The first row is the heading. */
   readonly namespaces: readonly (readonly string[])[];
   readonly networks: readonly Network[];
-  /** False if the user may not read which validators there are. */
+  /** False if the user is not allowed to read the list. */
   readonly isListKnown: boolean;
 }
 
@@ -23,7 +23,7 @@ export type Fact = readonly [name: string, text: string];
 export interface FindingKind {
   readonly severity: "problem" | "warning" | "unknown" | "note";
   readonly title: string;
-  /** Address of the documentation about it. */
+  /** URL of the documentation for this code. */
   readonly page: string;
   readonly findings: readonly {
     readonly detail: string;
@@ -36,16 +36,16 @@ export interface FindingKind {
 /** The validators of one network. Links are pairs of indices of `validators`, in either direction. */
 export interface Network {
   readonly name: string;
-  /** By cluster, namespace and name. */
+  /** Sorted by cluster, namespace and name. */
   readonly validators: readonly Validator[];
   readonly connected: readonly Link[];
-  /** Planned by one of the two, and there on neither side. */
+  /** Connections that at least one side plans and neither side has. */
   readonly missing: readonly Link[];
 }
 
 export type Link = readonly [from: number, to: number];
 
-/** What is known of a validator, with the words for the legend. */
+/** The states of a validator, with their labels in the legend. */
 export const validatorStates = {
   healthy: "Core is healthy",
   failing: "Core is not healthy",
@@ -62,15 +62,15 @@ export function isTroubled(state: ValidatorState): boolean {
 }
 
 export interface Validator {
-  /** `NAMESPACE/NAME`, with `CLUSTER/` before it for a linked cluster; `IP:PORT` outside of all. */
+  /** `NAMESPACE/NAME`, prefixed with `CLUSTER/` for a linked cluster. `IP:PORT` if it is not in any cluster. */
   readonly id: string;
   readonly name: string;
-  /** Empty for this one. */
+  /** Empty for the local cluster. */
   readonly cluster: string;
-  /** Empty outside of all clusters. */
+  /** Empty if the validator is not in any cluster. */
   readonly namespace: string;
   readonly state: ValidatorState;
-  /** How its Core is. */
+  /** The state of its Core. */
   readonly core: string;
   /** Its agent publishes the list. */
   readonly leads: boolean;
@@ -80,22 +80,22 @@ export interface Validator {
   /** Time since its last ledger closed. */
   readonly ledger: string;
   readonly quorum: string;
-  /** Of the agent. */
+  /** The agent's version. */
   readonly version: string;
-  /** The rest, for its own view. */
+  /** Further facts for the detail view. */
   readonly facts: readonly Fact[];
-  /** `NAMESPACE/POD` to ask for its story; absent if it has none. */
+  /** `NAMESPACE/POD`, used to request its story. Absent if it has no story. */
   readonly pod?: string | undefined;
 }
 
-/** Why the fleet on the page is an old one. */
+/** Why the fleet on the page is stale. */
 export interface Outage {
   readonly detail: string;
   /** Age of the fleet. */
   readonly seconds: number;
 }
 
-/** What happened to a validator lately, the newest first. */
+/** A validator's recent history, newest first. */
 export interface Story {
   readonly lines: readonly StoryLine[];
   /** What could not be read, and why. */

@@ -1,7 +1,7 @@
-/** An element of a page or a drawing as data: made without a browser, shown by `showMarkup` or written as text. */
+/** An HTML or SVG element as data. It is built without a browser, then shown by `showMarkup` or serialized. */
 export interface Markup {
   readonly tag: string;
-  /** Undefined and false are absent; true is an attribute without a value. */
+  /** Undefined and false omit the attribute. True sets it without a value. */
   readonly attributes: Attributes;
   readonly children: readonly Content[];
 }

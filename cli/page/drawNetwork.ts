@@ -2,25 +2,26 @@ import { isTroubled, type Link, type Network, type Validator, validatorStates } 
 import { chooseLabels, groupOf, layOutRing, type Place, type Ring, shorten } from "./layOutRing.ts";
 import { type Markup, markup } from "./Markup.ts";
 
-/** Of a letter, in pixels, at the size of map.css. */
+/** Width of a letter in pixels, at the font size in map.css. */
 const letter = 7;
 
-/** From a validator's place to its label. */
+/** Distance from a validator to its label. */
 const labelDistance = 21;
 
-/** Up to so many, labels are level and hold the namespace. */
+/** With up to this many validators, labels are horizontal and include the namespace. */
 const few = 12;
 
 /**
- * How far lines bend toward the center: 0 is through it, 1 is straight. Among many, those of neighbors stay apart so.
+ * How far lines bend toward the center: 0 is through it, 1 is straight. In a large ring, more bend keeps the lines of
+ * neighbors apart.
  */
 const straightness = { few: 0.8, many: 0.3 };
 
-/** From here on, lines are thinner. */
+/** Above these counts, lines are thinner. */
 const manyValidators = 24;
 const manyMissing = 100;
 
-/** Degrees, and whether text there would stand on its head. */
+/** The rotation in degrees, and whether text at this angle would be upside down. */
 function turn(angle: number): { readonly degrees: number; readonly isLeft: boolean } {
   const isLeft = Math.cos(angle) < -1e-9;
   return { degrees: Math.round((angle * 1800) / Math.PI) / 10 + (isLeft ? 180 : 0), isLeft };
@@ -34,7 +35,7 @@ function inward({ x, y, angle }: Place, distance: number): string {
   return `${round(x - distance * Math.cos(angle))} ${round(y - distance * Math.sin(angle))}`;
 }
 
-/** Many lines as one path: thousands of them are one element. */
+/** Joins lines into one path, so that thousands of lines need only one element. */
 function pathOf(links: readonly Link[], { places }: Ring): string {
   const straight = places.length > few ? straightness.many : straightness.few;
   const curves = links.flatMap(([from, to]) => {
@@ -46,7 +47,7 @@ function pathOf(links: readonly Link[], { places }: Ring): string {
   return curves.join("");
 }
 
-/** A validator's mark around 0, 0, as it stands in the ring and in the legend. Its state shows in shape and color. */
+/** A validator's mark, drawn at the origin, for the ring and the legend. Shape and color show its state. */
 export function drawMark(state: Validator["state"], width: number): Markup {
   const stands = isTroubled(state);
   const [thickness, length] = [
@@ -76,7 +77,7 @@ function drawValidator(validator: Validator, place: Place, { spacing }: Ring, is
       transform: `translate(${round(place.x)} ${round(place.y)}) rotate(${round((place.angle * 180) / Math.PI)})`,
     },
     markup("title", {}, said),
-    // A mark may be three pixels wide; what takes the pointer is more.
+    // A mark may be only three pixels wide, so the pointer target is larger.
     markup("rect", { class: "reach", x: -14, y: round(-reach / 2), width: 34, height: round(reach) }),
     drawMark(state, width),
   );
@@ -124,14 +125,14 @@ function count(number: number, one: string, many: string): string {
   return `${number} ${number === 1 ? one : many}`;
 }
 
-/** A network in words, for those who read the drawing or hear it. */
+/** Summarizes a network for the caption and for screen readers. */
 export function describeNetwork({ connected, missing, validators }: Network): string {
   const lacking =
     missing.length === 0 ? "none is missing" : count(missing.length, "is missing", "are missing");
   return `${count(validators.length, "validator", "validators")}, ${count(connected.length, "connection", "connections")}, ${lacking}`;
 }
 
-/** Names, with the namespace where no arc has it. */
+/** The validators' names, including the namespace unless an arc shows it. */
 function titlesOf({ validators }: Network, { arcs }: Ring): readonly string[] {
   const isOneGroup = new Set(validators.map(groupOf)).size < 2;
   const isLevel = validators.length <= few;
@@ -141,7 +142,7 @@ function titlesOf({ validators }: Network, { arcs }: Ring): readonly string[] {
   });
 }
 
-/** The connections; those of the chosen validator again, above the others. */
+/** Draws all connections, then redraws the chosen validator's connections on top. */
 function drawLines(
   { connected, missing, validators }: Network,
   ring: Ring,
@@ -166,8 +167,8 @@ interface NetworkDrawing {
 }
 
 /**
- * Who is connected to whom, as a ring: a mark for each validator, gray lines for connections, dashed ones for what is
- * planned and missing. With the id of a validator, its own connections stand out. Styled by map.css.
+ * Draws a network as a ring: a mark for each validator, gray lines for connections, and dashed lines for planned
+ * connections that are missing. Highlights the connections of `chosenId`. Styled by map.css.
  */
 export function drawNetwork(network: Network, chosenId?: string): NetworkDrawing {
   const { name, validators } = network;
@@ -179,7 +180,7 @@ export function drawNetwork(network: Network, chosenId?: string): NetworkDrawing
   const outside = ring.radius + labelDistance + letter * Math.max(0, ...titles.map((title) => title.length));
   const arcs = isLevel ? [] : drawNamespaces(ring, round(outside + 2));
   const across = Math.ceil(outside + (arcs.length > 0 ? 24 : 4));
-  // Level labels need little space above and below.
+  // Horizontal labels need little space above and below.
   const levels = isLevel ? ring.places.map(({ y }) => y) : [38 - across, across - 38];
   const top = Math.floor(Math.min(...levels) - 38);
   const [width, height] = [2 * across, Math.ceil(Math.max(...levels) + 38 - top)];
@@ -203,7 +204,7 @@ export function drawNetwork(network: Network, chosenId?: string): NetworkDrawing
   return { width, height, drawing };
 }
 
-/** What the marks and lines mean; each with its drawing of 34 by 16. */
+/** The legend for marks and lines. Each entry has a 34 by 16 drawing. */
 export function drawLegend(networks: readonly Network[]): readonly (readonly [Markup, string])[] {
   const states = new Set(networks.flatMap(({ validators }) => validators.map(({ state }) => state)));
   const line = (name: string): Markup => markup("path", { class: name, d: "M2 8H32" });

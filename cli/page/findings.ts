@@ -1,12 +1,12 @@
 import type { FindingKind, Fleet } from "./Fleet.ts";
 import { type Markup, markup } from "./Markup.ts";
 
-/** The address, on the page, of a validator's view. */
+/** The URL fragment of a validator's view. */
 export function linkTo(id: string): string {
   return `#${encodeURI(id)}`;
 }
 
-/** `isOwn`: in the view of the validator that all of it is about. */
+/** `isOwn`: the findings appear in their own validator's view. */
 function renderKind({ findings, page, severity, title }: FindingKind, isOwn: boolean): Markup {
   const items = findings.map(({ action, detail, validator }) =>
     markup(
@@ -32,11 +32,11 @@ function renderKind({ findings, page, severity, title }: FindingKind, isOwn: boo
       findings.length === 1 ? `${subject}${first?.detail}` : `${findings.length} times`,
     ),
     markup("ul", {}, ...items),
-    markup("a", { href: page, target: "_blank", rel: "noreferrer" }, "Read on"),
+    markup("a", { href: page, target: "_blank", rel: "noreferrer" }, "Learn more"),
   );
 }
 
-/** What is wrong, then what is good to know, folded by kind: all of it, or what is about one validator. */
+/** Renders all findings, or one validator's, grouped by kind. Problems come before notes. */
 export function renderFindings({ findings }: Fleet, validator?: string): Markup | string {
   const isOwn = validator !== undefined;
   const kinds = findings

@@ -1,6 +1,6 @@
 import { isTroubled, type Network, type Validator } from "./Fleet.ts";
 
-/** Where a validator stands. The center is 0, 0. */
+/** A validator's position. The center is 0, 0. */
 export interface Place {
   readonly x: number;
   readonly y: number;
@@ -8,10 +8,10 @@ export interface Place {
   readonly angle: number;
 }
 
-/** What decides who stands beside whom. */
+/** The fields that determine a validator's group. */
 export type Member = Pick<Validator, "cluster" | "namespace">;
 
-/** A linked cluster is one group, a namespace of this cluster another. */
+/** Each linked cluster is a group, and so is each local namespace. */
 export function groupOf({ cluster, namespace }: Member): string {
   return cluster || namespace;
 }
@@ -26,15 +26,15 @@ interface Arc {
 /** The places of validators on a circle, in pixels. */
 export interface Ring {
   readonly radius: number;
-  /** From one validator to the next, along the circle. */
+  /** Distance between neighboring validators along the circle. */
   readonly spacing: number;
   /** In the order of the validators. */
   readonly places: readonly Place[];
-  /** Empty for one group, and for many small ones. */
+  /** Empty if there is only one group, or if the groups are small. */
   readonly arcs: readonly Arc[];
 }
 
-/** Validators of a group, on average, that make it worth an arc. */
+/** Minimum average group size for drawing arcs. */
 const worthAnArc = 3;
 
 const wanted = 26;
@@ -58,8 +58,8 @@ function groupsOf(validators: readonly Member[]): readonly Group[] {
 }
 
 /**
- * Spreads validators evenly over a circle, with a gap between groups of some size. Where one stands follows from the
- * order alone: the same validators have the same places, and one more moves the others by three places at most.
+ * Spreads validators evenly over a circle, with gaps between groups if they are large enough. Positions depend only on
+ * the order: the same validators get the same places, and adding one moves the others by at most three places.
  */
 export function layOutRing(validators: readonly Member[]): Ring {
   const groups = groupsOf(validators);
@@ -81,12 +81,12 @@ export function layOutRing(validators: readonly Member[]): Ring {
   return { radius, spacing: (2 * Math.PI * radius) / Math.max(1, slots), places, arcs };
 }
 
-/** Pixels between the middles of two labels that stand beside each other on the circle. */
+/** Distance in pixels between the centers of adjacent labels. */
 export const labelSpacing = 13;
 
 const longest = 18;
 
-/** Cuts a name in its middle: what tells validators apart is mostly at the end. */
+/** Truncates a name in the middle, because validator names usually differ at the end. */
 export function shorten(name: string, most = longest): string {
   const characters = Array.from(name);
   if (characters.length <= most) return name;
@@ -94,14 +94,15 @@ export function shorten(name: string, most = longest): string {
   return [...characters.slice(0, Math.floor(half)), "…", ...characters.slice(-Math.ceil(half))].join("");
 }
 
-/** The validators linked with one, by index. */
+/** Indices of the validators linked to the validator at `index`. */
 export function neighborsOf({ connected, missing }: Network, index: number): ReadonlySet<number> {
   const links = [...connected, ...missing].filter((link) => link.includes(index));
   return new Set(links.map(([from, to]) => (from === index ? to : from)));
 }
 
 /**
- * All validators if they fit; else the chosen one, those that fail, and its neighbors, as long as none touch.
+ * Labels all validators if they fit. Otherwise labels the chosen validator, failing validators and the chosen
+ * validator's neighbors, skipping labels that would overlap.
  */
 export function chooseLabels(network: Network, ring: Ring, chosen: number): ReadonlySet<number> {
   const { validators } = network;

@@ -5,9 +5,9 @@ import { showMarkup } from "./showMarkup.ts";
 import { renderValidators, type TableView } from "./validatorTable.ts";
 import { renderValidator } from "./validatorView.ts";
 
-/** The page: it shows what the server sends, or what was written into the file that it is. */
+/** The page's entry point. It shows data from the server, or the data embedded in a report file. */
 
-/** Of a report; empty on a live page. */
+/** A report's embedded data; empty on a live page. */
 const written = document.querySelector("#fleet")?.textContent ?? "";
 
 const isLive = written === "";
@@ -20,12 +20,12 @@ let outage: Outage | undefined;
 
 let table: TableView = { words: "", onlyProblems: false, order: "" };
 
-/** The validator under the pointer or the focus. */
+/** The hovered or focused validator. */
 let pointed: string | undefined;
 
 let story: Story | string | undefined;
 
-/** The validator that an address of this page names; empty for none. */
+/** The id of the validator in the URL's fragment, or an empty string. */
 function opened(address: string = location.href): string {
   try {
     return decodeURIComponent(new URL(address).hash.slice(1));
@@ -49,10 +49,10 @@ function show(): void {
       attributes: {},
       children: fleet
         ? [renderNetworks(fleet, chosen), { tag: "div", attributes: { id: "side" }, children: right(fleet) }]
-        : [{ tag: "p", attributes: { class: "note" }, children: ["Asking the cluster …"] }],
+        : [{ tag: "p", attributes: { class: "note" }, children: ["Loading …"] }],
     },
   ]);
-  // What moved has lost it.
+  // Moving an element removes its focus.
   if (focused !== document.activeElement && focused instanceof HTMLElement)
     focused.focus({ preventScroll: true });
 }
@@ -63,7 +63,7 @@ async function askStory(pod: string): Promise<Story | string> {
     const answer = await fetch(`story?pod=${encodeURIComponent(pod)}`);
     if (answer.ok) return (await answer.json()) as Story;
   } catch {
-    // The server has gone; the header says so.
+    // The server has stopped, which the header already shows.
   }
   return "Its log and Events can't be read now.";
 }
@@ -79,7 +79,7 @@ async function tell(): Promise<void> {
   show();
 }
 
-/** Shows what the address names, and puts the focus there: on a validator's title, or on its row once it is closed. */
+/** Shows the view for the current URL. Focuses the validator's title, or its row after its view closes. */
 function open(closed?: string): void {
   story = undefined;
   pointed = undefined;
@@ -90,7 +90,7 @@ function open(closed?: string): void {
   place?.focus();
 }
 
-/** Only while the page is seen: each look asks every agent. */
+/** Subscribes only while the page is visible, because each poll queries every agent. */
 function follow(): void {
   source?.close();
   if (document.hidden) return;
@@ -106,7 +106,7 @@ function follow(): void {
     show();
   });
   source.addEventListener("error", () => {
-    outage = { detail: "The command that serves this page has ended. Start it again.", seconds: 0 };
+    outage = { detail: "The command that serves this page has stopped. Start it again.", seconds: 0 };
     show();
   });
 }
@@ -127,7 +127,7 @@ function press(target: EventTarget | null): void {
   if (!(target instanceof Element)) return;
   const order = target.getAttribute("data-order");
   if (order !== null) {
-    // Up, down, and back to problems first.
+    // Cycles through ascending, descending and problems first.
     const next = table.order === order ? `-${order}` : table.order === `-${order}` ? "" : order;
     table = { ...table, order: next };
     show();
@@ -137,7 +137,7 @@ function press(target: EventTarget | null): void {
   } else if (target.closest("svg")) location.hash = linkTo(validatorAt(target) ?? opened());
 }
 
-/** Where a key leads: `/` to the filter, up and down through the rows. */
+/** The element that a key focuses: `/` selects the filter, and the arrow keys move through the rows. */
 function destination({ key, target }: KeyboardEvent): HTMLElement | null | undefined {
   const isWriting = target instanceof HTMLInputElement;
   if (key === "/") return isWriting ? null : document.querySelector<HTMLElement>("#filter");

@@ -4,7 +4,7 @@ import type { Fleet, Network, Outage } from "./Fleet.ts";
 import { type Markup, markup } from "./Markup.ts";
 import { clockTime, renderFacts } from "./validatorView.ts";
 
-/** When the fleet was as shown. A report is read later, maybe elsewhere. */
+/** The time of the snapshot. Reports use the date and UTC, because they are read later and maybe elsewhere. */
 function renderAge({ at }: Fleet, outage: Outage | undefined, isLive: boolean): Markup {
   const text = isLive ? clockTime(at) : at.replace("T", " ").replace(/\..*/, " UTC");
   const seconds = outage?.seconds ?? 0;
@@ -17,7 +17,7 @@ function renderAge({ at }: Fleet, outage: Outage | undefined, isLive: boolean): 
   );
 }
 
-/** Name, verdict and age of what is shown. `isLive`: it will be renewed. */
+/** The title, verdict and age of the data. `isLive`: the page receives updates. */
 export function renderHeader(fleet: Fleet | undefined, outage: Outage | undefined, isLive: boolean): Markup {
   return markup(
     "header",
@@ -43,7 +43,7 @@ function renderNetwork(network: Network, chosen: string | undefined): Markup {
   );
 }
 
-/** In the place of the networks where none is seen. */
+/** The placeholder shown when there are no networks. */
 function renderNobody({ isListKnown }: Fleet): Markup {
   const [title, text, command] = isListKnown
     ? [
@@ -53,7 +53,7 @@ function renderNobody({ isListKnown }: Fleet): Markup {
       ]
     : [
         "Validators: unknown",
-        "You may not read the list. Ask for the ClusterRole that the chart brings for this:",
+        "You lack permission to read the list. Ask for this ClusterRole from the chart:",
         ["RELEASE-viewer"],
       ];
   return markup(

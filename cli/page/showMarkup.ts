@@ -2,7 +2,7 @@ import type { Attributes, Content, Markup } from "./Markup.ts";
 
 const svg = "http://www.w3.org/2000/svg";
 
-/** What each element was made to show. Only what differs from it touches the page. */
+/** The markup last rendered into each element. Only differences are written to the DOM. */
 const shown = new WeakMap<Node, Markup>();
 
 function showAttributes(element: Element, before: Attributes, now: Attributes): void {
@@ -31,7 +31,7 @@ function fits(node: Node | null | undefined, content: Content): node is Node {
   return before?.tag === content.tag && idOf(before) === idOf(content);
 }
 
-/** Elements by id, without those that are not wanted any more: what follows them then need not move. */
+/** Removes obsolete children first, so that later siblings need not move. Returns the rest by id. */
 function keepWanted(parent: Element, contents: readonly Content[]): ReadonlyMap<string, Node> {
   const wanted = new Set(contents.map(idOf));
   const kept = new Map<string, Node>();
@@ -43,9 +43,8 @@ function keepWanted(parent: Element, contents: readonly Content[]): ReadonlyMap<
 }
 
 /**
- * Makes these the contents of an element. What is the same stays untouched, so that a reader's selection, scrolling and
- * opened details survive an update; elements with an `id` are found again where they have moved. Strings stay text:
- * nothing is read as HTML.
+ * Sets an element's contents. Unchanged nodes stay untouched, so the selection, scroll position and open details
+ * survive an update. Elements with an `id` are reused when they move. Strings are never parsed as HTML.
  */
 export function showMarkup(parent: Element, contents: readonly Content[]): void {
   const kept = keepWanted(parent, contents);

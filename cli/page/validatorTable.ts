@@ -9,7 +9,7 @@ interface Row extends Validator {
 interface Column {
   readonly name: string;
   readonly text: (row: Row) => string;
-  /** Of its cells. */
+  /** The CSS class of a cell. */
   readonly style?: (row: Row) => string;
 }
 
@@ -29,12 +29,12 @@ const columns: readonly Column[] = [
   { name: "Agent", text: ({ version }) => version },
 ];
 
-/** How the reader wants the table. */
+/** The user's filter and sort order. */
 export interface TableView {
-  /** Each of these words must be in a row. */
+  /** A row must contain all of these words. */
   readonly words: string;
   readonly onlyProblems: boolean;
-  /** A column's name, with `-` before it for the other direction. Empty: those with a problem first. */
+  /** A column name, prefixed with `-` for descending order. Empty sorts problems first. */
   readonly order: string;
 }
 
@@ -46,7 +46,7 @@ function matches(row: Row, words: string): boolean {
     .every((word) => text.includes(word));
 }
 
-/** Those with a problem of their own, then those without all peers. */
+/** Validators that fail or don't respond come first, then validators with missing peers. */
 function rank(row: Row): number {
   if (isTroubled(row.state)) return 0;
   return hasProblem(row) ? 1 : 2;
@@ -86,7 +86,7 @@ function renderHeading({ name }: Column, order: string): Markup {
   );
 }
 
-/** All validators, those with a problem first; columns without any content are left out. */
+/** The table of validators, problems first. Omits empty columns. */
 export function renderValidators(
   { networks }: Fleet,
   { onlyProblems, order, words }: TableView,

@@ -3,7 +3,7 @@ import { linkTo, renderFindings } from "./findings.ts";
 import type { Fact, Fleet, Network, Story, StoryLine, Validator } from "./Fleet.ts";
 import { type Content, type Markup, markup } from "./Markup.ts";
 
-/** Names and texts; those without a text are left out. */
+/** Renders names and values, and omits empty values. */
 export function renderFacts(facts: readonly Fact[]): Markup {
   const rows = facts.filter(([, text]) => text !== "");
   return markup(
@@ -13,7 +13,7 @@ export function renderFacts(facts: readonly Fact[]): Markup {
   );
 }
 
-/** RFC 3339 as the reader's clock shows it. */
+/** Formats an RFC 3339 timestamp as local time. */
 export function clockTime(time: string): string {
   return new Date(time).toLocaleTimeString("en-GB");
 }
@@ -57,14 +57,12 @@ function renderStory({ pod }: Validator, story: Story | string | undefined): rea
   const { gaps, lines } = story;
   return [
     ...gaps.map((gap) => markup("p", { class: "note" }, gap)),
-    lines.length === 0 && gaps.length === 0 ? markup("p", { class: "note" }, "Nothing happened lately.") : "",
+    lines.length === 0 && gaps.length === 0 ? markup("p", { class: "note" }, "No recent activity.") : "",
     markup("ol", { class: "story" }, ...lines.map(renderLine)),
   ];
 }
 
-/**
- * One validator: how it is, its peers, and what happened to it lately. `story` is a sentence where there can't be one.
- */
+/** One validator's state, peers and recent history. If the story is unavailable, `story` is a message. */
 export function renderValidator(fleet: Fleet, id: string, story: Story | string | undefined): Markup {
   const network = fleet.networks.find(({ validators }) => validators.some((one) => one.id === id));
   const index = network?.validators.findIndex((one) => one.id === id) ?? -1;
@@ -77,7 +75,7 @@ export function renderValidator(fleet: Fleet, id: string, story: Story | string 
       { id: "validator" },
       back,
       title(id),
-      markup("p", {}, "It is not there any more."),
+      markup("p", {}, "This validator no longer exists."),
     );
   const { cluster, core, facts, leads, ledger, name, namespace, peers, quorum, state, version } = validator;
   return markup(

@@ -25,7 +25,7 @@ function kindOf(
     page: linkTo(code),
     findings: findings.map(({ action, detail, pod = "" }) => {
       const validator = validators.get(pod);
-      // The validator's name takes the place of its pod's.
+      // The page shows the validator's name instead of the pod's.
       return { detail: validator === undefined ? detail : detail.replace(`${pod}: `, ""), action, validator };
     }),
   };
@@ -36,7 +36,7 @@ function planFindings({ findings }: Status, networks: readonly Network[]): reado
   const validators = new Map(all.flatMap(({ id, pod }) => (pod === undefined ? [] : [[pod, id] as const])));
   const severities = Map.groupBy(findings, ({ severity }) => severity);
   return [...severities.values()].flatMap((same) => {
-    // What fails comes before what follows from it.
+    // Causes come before their effects.
     const kinds = Map.groupBy(
       same.toSorted((a, b) => rank(a) - rank(b)),
       ({ code }) => code,
@@ -47,7 +47,7 @@ function planFindings({ findings }: Status, networks: readonly Network[]): reado
 
 function headline({ findings, verdict }: Status, networks: readonly Network[]): string {
   if (verdict === "well") return "All is well";
-  if (verdict === "unknown") return "Nothing wrong was found, but you may not read everything";
+  if (verdict === "unknown") return "Nothing wrong was found, but some data could not be read";
   const validators = networks.flatMap((network) => network.validators);
   const failing = validators.filter(({ state }) => isTroubled(state)).length;
   if (failing > 0)
@@ -56,7 +56,7 @@ function headline({ findings, verdict }: Status, networks: readonly Network[]): 
   return wrong === 1 ? "1 problem" : `${wrong} problems`;
 }
 
-/** What was seen of a cluster, as the page shows it. */
+/** Converts an observation of a cluster into the page's data. */
 export function planFleet(observation: StatusObservation): Fleet {
   const status = assessStatus(observation);
   const { peers = [] } = readList(observation);

@@ -15,8 +15,7 @@ function idOf({ cluster = "", name, namespace }: Named): string {
   return [cluster, namespace, name].filter((part) => part !== "").join("/");
 }
 
-/** `core-2` comes before `core-10`. */
-/** Made when first needed: that takes a tenth of the start of every command. */
+/** Sorts `core-2` before `core-10`. Created lazily, because it would take a tenth of every command's startup time. */
 let order: Intl.Collator | undefined;
 
 function compareNamed(a: Named, b: Named): number {
@@ -33,7 +32,7 @@ function podOf({ cluster, namespace, pod }: Peer): string | undefined {
   return isHere && pod !== undefined ? `${namespace}/${pod}` : undefined;
 }
 
-/** The state and how it is said. */
+/** The state and its label. */
 function describeState(
   { cluster, namespace }: Named,
   agent: AgentStatus | undefined,
@@ -42,7 +41,7 @@ function describeState(
   if (cluster !== undefined) return ["external", `in cluster ${cluster}`];
   if (namespace === "") return ["external", "outside of the cluster"];
   if (!agent) return ["unknown", "no agent seen"];
-  if (!agent.answers) return isForbidden ? ["unknown", "you may not ask"] : ["silent", "no answer"];
+  if (!agent.answers) return isForbidden ? ["unknown", "access denied"] : ["silent", "no answer"];
   if (agent.core.verdict === "unknown") return ["unknown", "not checked yet"];
   return [agent.core.verdict === "healthy" ? "healthy" : "failing", describeCore(agent.core)];
 }
@@ -90,7 +89,7 @@ function validatorOf({ agent, isForbidden, peer, pod }: Subject): Validator {
   };
 }
 
-/** What agents say of their connections, by index of their validator. */
+/** The agents' reports, by validator index. */
 type Reports = ReadonlyMap<number, AgentReport>;
 
 function linksOf(
@@ -137,7 +136,7 @@ function subjectsOf(
   return [...listed, ...unlisted];
 }
 
-/** Who is connected to whom, by network: the published list with what each agent says of its Core. */
+/** The connections in each network, from the published list and each agent's report on its Core. */
 export function planNetworks(
   observation: StatusObservation,
   agents: readonly AgentStatus[],

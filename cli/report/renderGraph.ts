@@ -12,7 +12,7 @@ const entities: Readonly<Record<string, string>> = {
   "'": "&#39;",
 };
 
-/** Text, as it may stand in an element or a quoted attribute of XML and HTML; what is not seen is made visible. */
+/** Escapes text for an XML or HTML element or quoted attribute, and makes control characters visible. */
 export function escapeXml(text: string): string {
   return visibleLine(text).replaceAll(/[&<>"']/g, (character) => entities[character] ?? character);
 }
@@ -33,7 +33,7 @@ function at(drawing: Markup, x: number, y: number): Markup {
   return { ...drawing, attributes: { ...drawing.attributes, x, y } };
 }
 
-/** The networks as an SVG that stands by itself, one below the other, for light and dark. */
+/** Renders the networks, stacked vertically, as a standalone SVG for light and dark themes. */
 export function renderGraph(
   { mapStyle }: Pick<PageAssets, "mapStyle">,
   networks: readonly Network[],

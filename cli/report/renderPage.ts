@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import type { Fleet } from "../page/Fleet.ts";
 import { visibleLine } from "../visibleText.ts";
 
-/** What the page is made of besides its data. */
+/** The page's script and styles. */
 export interface PageAssets {
   readonly script: string;
   readonly style: string;
@@ -19,10 +19,10 @@ const unbuilt = {
   mapStyle: "",
 };
 
-/** The page of this program; a sentence if it runs from source. */
+/** The bundled assets, or a placeholder message when running from source. */
 export const pageAssets: PageAssets = typeof PAGE_ASSETS === "object" ? PAGE_ASSETS : unbuilt;
 
-/** Data for the page as JSON, with all control characters in its texts visible. */
+/** Serializes the page's data as JSON, and makes control characters in its strings visible. */
 export function renderPageData(data: unknown): string {
   return JSON.stringify(data, (_name, value: unknown) =>
     typeof value === "string" ? visibleLine(value) : value,
@@ -33,7 +33,7 @@ function hashSource(text: string): string {
   return `'sha256-${createHash("sha256").update(text).digest("base64")}'`;
 }
 
-/** Allows the page its own script and style, and nothing of others: no request, no frame, no HTML made from text. */
+/** Allows only the page's own script and style. Blocks external requests, frames and HTML built from strings. */
 export function contentSecurityPolicy({ script, style }: PageAssets, connect: "'self'" | "'none'"): string {
   return [
     "default-src 'none'",
@@ -52,10 +52,10 @@ export function contentSecurityPolicy({ script, style }: PageAssets, connect: "'
 const icon =
   "data:image/svg+xml,%3Csvg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 64 64' fill='%230f6a8b'%3E%3Ccircle cx='32' cy='14' r='11'/%3E%3Ccircle cx='12' cy='48' r='11'/%3E%3Ccircle cx='52' cy='48' r='11'/%3E%3C/svg%3E";
 
-/** The page. With a fleet it is a report, a file that needs nothing else; without one it asks its server. */
+/** With a fleet, renders a self-contained report. Otherwise the page gets its data from the server. */
 export function renderPage(assets: PageAssets, fleet?: Fleet): string {
   const policy = `<meta http-equiv="Content-Security-Policy" content="${contentSecurityPolicy(assets, "'none'")}">`;
-  // JSON may write any character as its code: no text in it ends the element.
+  // Escape `<`, so that no string in the JSON can close the script element.
   const data = fleet ? renderPageData(fleet).replaceAll("<", "\\u003c") : "";
   return `<!doctype html>
 <html lang="en">

@@ -4,7 +4,7 @@ import type { AgentReport } from "./readAgentReport.ts";
 
 export interface NamespaceStatus {
   readonly name: string;
-  /** `original`: the list itself is there. `other`: another release serves the namespace, from a list of its own. */
+  /** `original`: the namespace holds the list itself. `other`: another release serves it, with a separate list. */
   readonly copy: "original" | "current" | "behind" | "missing" | "other" | "unknown";
   readonly revision?: string;
   /** Absent: pods can't be read. */
@@ -25,32 +25,32 @@ export interface ListStatus {
   readonly revision: string;
   readonly hash: string;
   readonly peers: number;
-  /** How many of them are on which network. */
+  /** Number of peers per network. */
   readonly networks: Readonly<Record<string, number>>;
 }
 
 export interface LeaderStatus {
-  /** NAMESPACE/POD/UID; empty for nobody. */
+  /** NAMESPACE/POD/UID; empty if the Lease has no holder. */
   readonly holder: string;
   readonly epoch: number;
   readonly secondsSinceRenewal?: number;
 }
 
-/** An injected pod, and what its agent says of itself. */
+/** An injected pod and its agent's report. */
 export type AgentStatus =
   | { readonly pod: string; readonly answers: false; readonly detail: string }
   | (Omit<AgentReport, "peers"> & {
       readonly pod: string;
       readonly answers: true;
-      /** The Lease names it, in time. */
+      /** The agent holds the Lease and has renewed it in time. */
       readonly leading: boolean;
-      /** Peers that Core should be connected with, how many of them are, and which are not. */
+      /** How many peers Core should be connected to, how many are connected, and which are missing. */
       readonly planned: number;
       readonly connected: number;
       readonly missing: readonly string[];
     });
 
-/** Parts of a status that the user's rights may hide. */
+/** Parts of a status that the user may lack permission to read. */
 export type StatusPart =
   | "webhooks"
   | "list"
@@ -66,7 +66,7 @@ export type StatusPart =
 /** The state of peer discovery in a cluster. */
 export interface Status {
   readonly verdict: Verdict;
-  /** What could not be read, and is absent below. */
+  /** The parts that could not be read and are omitted below. */
   readonly unknown: readonly StatusPart[];
   /** Problems first. */
   readonly findings: readonly Finding[];

@@ -7,7 +7,7 @@ import type { StatusObservation } from "./observeStatus.ts";
 
 type AnsweringAgent = Extract<AgentStatus, { answers: true }>;
 
-/** Seconds; the kubelet brings a change to the mounted files within 60 to 90. */
+/** In seconds. The kubelet updates mounted files within 60 to 90 seconds. */
 const longDifference = 600;
 
 function logsOf(pod: string): string {
@@ -26,7 +26,7 @@ function silent(pod: string, detail: string): Finding {
   };
 }
 
-/** What is odd about whose peers count. */
+/** Findings about which peers an agent uses and where it gets them. */
 function viewFindings({ pod, view }: AnsweringAgent, listHash: string | undefined): readonly Finding[] {
   if (!view) return [];
   const { source, reason, hash, differs } = view;
@@ -35,8 +35,8 @@ function viewFindings({ pod, view }: AnsweringAgent, listHash: string | undefine
     void findings.push({ severity: "warning", code, detail: `${pod}: ${detail}`, pod, action });
   if (source !== "picture") warn("agent-cut-off", `its peers come from the ${source}: ${reason}`);
   if (listHash !== undefined && hash !== listHash) {
-    const detail = `the hash of its validators is ${hash.slice(0, 12)}, that of the list ${listHash.slice(0, 12)}`;
-    warn("agent-differs", detail, `ask again in a few seconds; if it stays so: ${logsOf(pod)}`);
+    const detail = `the hash of its validators is ${hash.slice(0, 12)}, but the list's hash is ${listHash.slice(0, 12)}`;
+    warn("agent-differs", detail, `try again in a few seconds; if this persists: ${logsOf(pod)}`);
   }
   if (differs && differs.seconds > longDifference)
     warn(
@@ -63,7 +63,7 @@ function coreFindings({ pod, core, connected, planned, missing }: AnsweringAgent
     findings.push({
       severity: "warning",
       code: "peers-unconnected",
-      detail: `${pod}: ${connected} of ${planned} planned peers are connected; not ${missing.slice(0, 5).join(", ")}`,
+      detail: `${pod}: ${connected} of ${planned} planned peers are connected; missing: ${missing.slice(0, 5).join(", ")}`,
       pod,
       action: logsOf(pod),
     });
@@ -108,8 +108,8 @@ function forbiddenFindings({ agents }: StatusObservation): readonly Finding[] {
 }
 
 /**
- * What agents' reports show to be wrong. All agents that the user may not ask are one finding. Those in the namespaces
- * `others` have another list.
+ * Findings from the agents' reports. All agents that the user is not allowed to query share one finding. Agents in the
+ * namespaces `others` use a different list.
  */
 export function agentFindings(
   observation: StatusObservation,

@@ -10,7 +10,7 @@ import { leadingPod, readLeader } from "./readLeader.ts";
 import { readList } from "./readList.ts";
 import { unlistedValidators } from "./unlistedValidators.ts";
 
-/** Each injected pod with what its agent says, by namespace and name. */
+/** Each injected pod with its agent's report, sorted by namespace and name. */
 export function agentStatuses(observation: StatusObservation): readonly AgentStatus[] {
   const leading = leadingPod(observation);
   return [...observation.agents]
@@ -64,7 +64,7 @@ function unknownParts(observation: StatusObservation): readonly StatusPart[] {
   return isSilenced || observation.pods.state === "unknown" ? [...parts, "agents"] : parts;
 }
 
-/** What was seen of a cluster, as a state with everything that is wrong with it. Pure. */
+/** Derives the status and all findings from an observation of a cluster. Pure. */
 export function assessStatus(observation: StatusObservation): Status {
   const { installations, endpointSlices, links } = observation;
   const { list, peers, findings: listFindings } = readList(observation);

@@ -11,7 +11,7 @@ import type { NamespaceStatus } from "./Status.ts";
 import { isInjected } from "./observeAgents.ts";
 import type { StatusObservation } from "./observeStatus.ts";
 
-/** By the webhook's rule for a pod in an enabled namespace, as far as labels go. */
+/** Whether the webhook would inject this pod in an enabled namespace, judging only by its labels. */
 function isWanted(pod: KubeObject): boolean {
   const wish = pod.metadata.labels?.[labels.injection];
   return wish === undefined ? isValidator(pod) : wish === "enabled";
@@ -69,12 +69,12 @@ export function namespaceStatuses(observation: StatusObservation): readonly Name
     .toSorted((a, b) => (a.name < b.name ? -1 : 1));
 }
 
-/** Names of the namespaces that other releases serve, whose agents have another list and may be of another version. */
+/** Namespaces that other releases serve. Their agents use a different list and may run a different version. */
 export function servedByOthers(namespaces: readonly NamespaceStatus[]): ReadonlySet<string> {
   return new Set(namespaces.filter(({ copy }) => copy === "other").map(({ name }) => name));
 }
 
-const provisionerStep = "the provisioner, a part of the webhook, writes copies: look into the webhook's logs";
+const provisionerStep = "the provisioner, a part of the webhook, writes copies: check the webhook's logs";
 
 function copyFinding({ name, copy, revision }: NamespaceStatus, current: string): readonly Finding[] {
   if (copy === "missing")
@@ -88,7 +88,7 @@ function copyFinding({ name, copy, revision }: NamespaceStatus, current: string)
       severity: "warning",
       code: "copy-behind",
       detail,
-      action: `ask again in a few seconds; if it stays so: ${provisionerStep}`,
+      action: `try again in a few seconds; if this persists: ${provisionerStep}`,
     },
   ];
 }
@@ -115,8 +115,8 @@ function outdatedFinding(
     .filter((pod) => describeOutdatedAgent(pod, settings) !== undefined);
   if (outdated.length === 0) return [];
   const now = `version ${settings.version}, image ${settings.image}`;
-  const detail = `pods whose agent is not what pods made now get, ${now}: ${outdated.length}`;
-  const action = "restart them when it suits, one at a time: kubectl -n NAMESPACE delete pod POD";
+  const detail = `pods whose agent differs from what new pods get, ${now}: ${outdated.length}`;
+  const action = "restart them when convenient, one at a time: kubectl -n NAMESPACE delete pod POD";
   return [{ severity: "note", code: "agent-outdated", detail, action }];
 }
 

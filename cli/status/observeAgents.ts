@@ -10,12 +10,12 @@ import { hasEnded } from "../../webhook/inject/Pod.ts";
 import type { ClusterApi } from "../cluster/openCluster.ts";
 import { type AgentReport, longestText, readAgentReport } from "./readAgentReport.ts";
 
-/** Whether a pod has an agent, as far as its labels say. */
+/** Whether a pod has an agent, according to its labels. */
 export function isInjected({ metadata }: KubeObject): boolean {
   return metadata.labels?.[labels.injected] === "true";
 }
 
-/** The port of a pod's agent, off its environment: on a node's network or in a mesh, it has no probe that names it. */
+/** Reads the agent's port from its environment. With host networking or in a mesh, no probe names the port. */
 function agentPort({ spec }: ClusterPod): number {
   const containers = [...(spec?.containers ?? []), ...(spec?.initContainers ?? [])];
   const agent = readRecord<V1Container>(containers.find(({ name }) => name === names.container));
@@ -25,7 +25,7 @@ function agentPort({ spec }: ClusterPod): number {
   return kind.parse(address ?? "")?.port ?? Number(injectionVariables.healthPort.fallback);
 }
 
-/** What came of asking one agent. `detail`: why it could not be asked. */
+/** The result of querying one agent. `detail` says why the request failed. */
 export type AgentAnswer =
   | {
       readonly state: "seen";
@@ -35,12 +35,12 @@ export type AgentAnswer =
     }
   | { readonly state: "unreachable" | "forbidden"; readonly detail: string };
 
-/** Agents asked at a time. */
+/** Number of agents queried concurrently. */
 const width = 16;
 
 const deadline = 5_000;
 
-/** On a node's network, the agent of another pod may have the port. Its name, if so. */
+/** With host networking, another pod's agent may own the port. If so, returns that pod's name. */
 function answersFor(answer: unknown, { metadata }: ClusterPod): string | undefined {
   const pod = readRecord(readRecord(answer)?.["pod"]);
   const [namespace, name] = [readName(pod?.["namespace"]), readName(pod?.["name"])];
@@ -48,10 +48,7 @@ function answersFor(answer: unknown, { metadata }: ClusterPod): string | undefin
   return `${namespace}/${name}`;
 }
 
-/**
- * Whether the user may ask the agents of a namespace. The API server is asked once for each namespace; without its
- * answer, it is no.
- */
+/** Whether the user may query the agents in a namespace. Checks once per namespace; a failed check counts as no. */
 function rightsToAsk(api: ClusterApi, signal: AbortSignal): (namespace: string) => Promise<boolean> {
   const known = new Map<string, Promise<boolean>>();
   const look = async (namespace: string): Promise<boolean> => {
@@ -93,12 +90,12 @@ async function ask(pod: ClusterPod, { api, mayAsk, signal }: Asking): Promise<Ag
     if (other !== undefined)
       return {
         state: "unreachable",
-        detail: `the agent of ${other} has its port: set another with the annotation ${annotations.healthPort}`,
+        detail: `the agent of ${other} is using its port: set another with the annotation ${annotations.healthPort}`,
       };
     const value = readAgentReport(answer);
     return value
       ? { state: "seen", value, ...findMismatch(answer) }
-      : { state: "unreachable", detail: "its answer is not an agent's" };
+      : { state: "unreachable", detail: "the response is not an agent's status" };
   } catch (error) {
     signal.throwIfAborted();
     if (!(error instanceof ApiError)) throw error;
@@ -113,8 +110,8 @@ async function ask(pod: ClusterPod, { api, mayAsk, signal }: Asking): Promise<Ag
 }
 
 /**
- * Asks the agent of each injected pod that has not ended, through the API server, with the caller's rights
- * (`pods/proxy`). One that does not answer is no failure of the rest. By `namespace/pod`.
+ * Queries the agent of each injected pod that has not terminated, through the API server, with the caller's permissions
+ * (`pods/proxy`). One agent's failure does not affect the others. Keyed by `namespace/pod`.
  */
 export async function observeAgents(
   api: ClusterApi,

@@ -22,7 +22,7 @@ export interface StellarNode extends KubeObject {
   readonly spec?: { readonly nodeType?: unknown; readonly suspended?: unknown };
 }
 
-/** All that a status depends on. */
+/** Everything needed to compute a status. */
 export interface StatusObservation {
   /** Milliseconds since 1970. */
   readonly now: number;
@@ -31,26 +31,26 @@ export interface StatusObservation {
   readonly peersConfigMap: string;
   readonly peersLease: string;
   readonly discoverySource: "auto" | "stellarnodes" | "endpointslices";
-  /** What pods made now get, with a version and an image of `unknown` where that can't be seen. */
+  /** The settings for new pods. Version and image are `unknown` if they can't be read. */
   readonly settings: InjectionSettings;
   /** Absent: all namespaces. */
   readonly onlyNamespace?: string;
   readonly installations: Observed<readonly Installation[]>;
   readonly list: Observed<ConfigMap>;
   readonly lease: Observed<Lease>;
-  /** The Lease was renewed while it was looked at, whatever the clocks say. */
+  /** The Lease was renewed between two reads, regardless of clock skew. */
   readonly isLeaseRenewed?: boolean;
   /** `absent`: the resource is not served. */
   readonly stellarNodes: Observed<readonly StellarNode[]>;
-  /** Those that agents look at without StellarNodes. */
+  /** The EndpointSlices that agents use without StellarNodes. */
   readonly endpointSlices: Observed<readonly KubeObject[]>;
-  /** Enabled ones, or the one asked for. */
+  /** The enabled namespaces, or the requested namespace. */
   readonly namespaces: Observed<readonly KubeObject[]>;
-  /** ConfigMaps of the list's name, wherever they are. */
+  /** ConfigMaps with the list's name, in any namespace. */
   readonly copies: Observed<readonly ConfigMap[]>;
-  /** Validators, those that ask for an agent, and those that have one. */
+  /** Pods that are validators, request an agent or have one. */
   readonly pods: Observed<readonly ClusterPod[]>;
-  /** What the agents of these say, by `namespace/pod`. */
+  /** The responses of these pods' agents, by `namespace/pod`. */
   readonly agents: ReadonlyMap<string, AgentAnswer>;
   /** `absent`: the release follows no other clusters. */
   readonly links: Observed<readonly LinkStatus[]>;
@@ -58,19 +58,19 @@ export interface StatusObservation {
 
 interface StatusQuestion {
   readonly clock: Pick<Clock, "now" | "sleep">;
-  /** Only what is in this one. */
+  /** Limits the status to this namespace. */
   readonly namespace?: string | undefined;
   readonly signal: AbortSignal;
 }
 
-/** Milliseconds in which a leader renews its Lease, with some to spare. */
+/** The Lease's renewal period plus a margin, in milliseconds. */
 const renewalWait = defaultElectionTiming.renewPeriod + 1_000;
 
 class StatusReader {
   readonly #api: ClusterApi;
   readonly #clock: StatusQuestion["clock"];
   readonly #signal: AbortSignal;
-  /** For the address of a collection: one namespace or all. */
+  /** The scope of list requests: one namespace or all. */
   readonly #scope: { readonly namespace?: string };
 
   constructor(api: ClusterApi, { clock, namespace, signal }: StatusQuestion) {
@@ -106,7 +106,7 @@ class StatusReader {
     return one.state === "seen" ? { state: "seen", value: [one.value] } : one;
   }
 
-  /** A holder that seems silent may only have another clock: then this waits for its next renewal. */
+  /** A Lease may look expired only because of clock skew, so in that case this waits for the next renewal. */
   async lease(name: string, namespace: string): Promise<Pick<StatusObservation, "lease" | "isLeaseRenewed">> {
     const look = () => this.one<Lease>("coordination.k8s.io/v1", "Lease", name, namespace);
     const first = await look();
@@ -127,7 +127,7 @@ class StatusReader {
     return this.all({ apiVersion: "v1", kind: "ConfigMap", name, ...this.#scope });
   }
 
-  /** In several questions, since a selector has no "or". Whole pods: metadata does not say that one has ended. */
+  /** Sends several requests, because selectors have no "or". Reads whole pods, because metadata lacks the phase. */
   async pods(): Promise<Observed<readonly ClusterPod[]>> {
     const found = new Map<string, ClusterPod>();
     const bare = `${labels.injected}!=true`;
@@ -146,13 +146,13 @@ class StatusReader {
   }
 }
 
-/** While no release can be seen, the list's place is the chart's default: that nothing is there says nothing. */
+/** If releases can't be read, we look in the chart's default location, so a missing object proves nothing. */
 function judgeAbsence<T>(found: Observed<T>, installations: StatusObservation["installations"]): Observed<T> {
   if (found.state !== "absent" || installations.state !== "unknown") return found;
   return { state: "unknown", detail: "it is not there, but the release may be in another namespace" };
 }
 
-/** Asks the cluster for all that a status depends on. */
+/** Reads everything needed to compute a status. */
 export async function observeStatus(api: ClusterApi, question: StatusQuestion): Promise<StatusObservation> {
   const { clock, namespace, signal } = question;
   const reader = new StatusReader(api, question);
@@ -171,7 +171,7 @@ export async function observeStatus(api: ClusterApi, question: StatusQuestion): 
   const { lease, ...renewal } = await reader.lease(peersLease, peersNamespace);
   const list = await reader.one<ConfigMap>("v1", "ConfigMap", peersConfigMap, peersNamespace);
   return {
-    // Only now: before the first request, a person may have had to sign in.
+    // Read the clock late, because the first request may have waited for the user to sign in.
     now: clock.now(),
     peersNamespace,
     peersConfigMap,
@@ -193,17 +193,17 @@ export async function observeStatus(api: ClusterApi, question: StatusQuestion): 
   };
 }
 
-/** Seconds, where the Lease says nothing: client-go's. */
+/** client-go's default in seconds, used if the Lease sets no duration. */
 const usualDuration = 15;
 
 interface Renewal {
   /** Negative if it is in the future; NaN if there was none. */
   readonly secondsAgo: number;
-  /** Further ahead than the Lease lasts, nobody has renewed it then, and it would never count as old. */
+  /** Also false if the time is more than one Lease duration ahead: such a time is wrong and would never expire. */
   readonly isRecent: boolean;
 }
 
-/** When a Lease was renewed, by its holder's clock and this machine's, which may differ. */
+/** The age of a Lease's last renewal. It compares the holder's clock with the local clock, which may differ. */
 export function readRenewal({ spec }: Lease, now: number): Renewal {
   const secondsAgo = Math.round((now - Date.parse(spec?.renewTime ?? "")) / 1000);
   return { secondsAgo, isRecent: Math.abs(secondsAgo) <= (spec?.leaseDurationSeconds ?? usualDuration) };

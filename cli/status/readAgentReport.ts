@@ -3,27 +3,25 @@ import { readFields } from "../../lib/contract/readFields.ts";
 
 /** One peer, as an agent reports it. */
 interface ReportedPeer {
-  /** Absent for this one. */
+  /** Absent for the local cluster. */
   readonly cluster?: string;
   readonly namespace: string;
   readonly name: string;
   readonly peerString: string;
-  /** Core should have a connection with it. */
+  /** Core should be connected to this peer. */
   readonly planned: boolean;
   /** As in the agent's `/status`. */
   readonly state: string;
 }
 
-/** Whose peers count with an agent. */
+/** The set of peers that an agent uses. */
 interface ReportedView {
   /** `picture`, `file` or `last-picture`. */
   readonly source: string;
   readonly reason: string;
-  /** SHA-256 in hex of the peers.json that they make. */
+  /** Hex SHA-256 of the peers.json for these peers. */
   readonly hash: string;
-  /**
-   * For how long, and in how many entries, the mounted list has differed from what the agent sees. Absent: it does not.
-   */
+  /** How long, and in how many entries, the mounted list has differed from what the agent sees. Absent if equal. */
   readonly differs?: { readonly seconds: number; readonly count: number };
 }
 
@@ -34,20 +32,20 @@ interface ReportedCore {
   readonly detail: string;
   /** Core's version. */
   readonly build?: string;
-  /** Since its last ledger closed; absent before it closed one. */
+  /** Time since the last ledger closed. Absent until Core closes a ledger. */
   readonly ledgerAgeSeconds?: number;
 }
 
-/** What an agent says of itself at `/status`, as far as it is shown here. Absent: not known to it yet. */
+/** The parts of an agent's `/status` that are shown here. A field is absent until the agent knows its value. */
 export interface AgentReport {
   readonly version: string;
   readonly network?: string;
   readonly view?: ReportedView;
-  /** The peers of its view were handed to Core, and Core was connected with all that are planned. */
+  /** `applied`: Core received the view's peers. `confirmed`: Core connected to all planned peers. */
   readonly applied?: boolean;
   readonly confirmed?: boolean;
   readonly core: ReportedCore;
-  /** Of a Core that is not healthy, the figures may be old. */
+  /** May be stale if Core is not healthy. */
   readonly quorum?: Quorum;
   readonly peers: readonly ReportedPeer[];
   readonly lastError?: string;
@@ -58,7 +56,7 @@ export function describeCore({ verdict, reason }: ReportedCore): string {
   return verdict === "healthy" || reason === "" ? verdict : `${verdict}, ${reason}`;
 }
 
-/** How far an agent's peers have come: `no`, `yes` or, once Core has their connections, `confirmed`; `-` if unknown. */
+/** Whether the agent applied its peers: `no`, `yes`, or `confirmed` once Core is connected; `-` if unknown. */
 export function describeProgress({ applied, confirmed }: Pick<AgentReport, "applied" | "confirmed">): string {
   if (applied === undefined) return "-";
   if (confirmed === true) return "confirmed";
@@ -72,9 +70,7 @@ export function describeQuorum({ core, quorum }: Pick<AgentReport, "core" | "quo
   return `${agree} of ${countQuorumSet(quorum)}${failAt > 0 ? `, stops at ${failAt}` : ""}`;
 }
 
-/**
- * Characters of a text, and entries of a list, that are looked at: an agent says less, but anybody's pod may answer.
- */
+/** Limits on string and array lengths. An agent stays below them, but any pod may respond. */
 export const longestText = 1_000;
 
 const longestList = 10_000;
@@ -104,7 +100,7 @@ function readDiffers(value: unknown): Pick<ReportedView, "differs"> {
   return typeof seconds === "number" ? { differs: { seconds, count: count(entries) } } : {};
 }
 
-/** Undefined for an older agent, and while one waits for its first picture. */
+/** Undefined for an older agent, and while an agent waits for its first picture. */
 function readView(value: unknown): ReportedView | undefined {
   const { source, reason, hash, differs } = readFields(value);
   if (text(source) === "" || text(hash) === "") return undefined;
@@ -128,8 +124,8 @@ function readCore(core: Readonly<Record<string, unknown>>): ReportedCore {
 }
 
 /**
- * An agent's `/status`, leniently: an older or newer agent lacks a field or has more. Undefined when it is none. What
- * it says of leadership is left out: the Lease knows.
+ * Parses an agent's `/status` leniently, because other versions may have different fields. Undefined if the value is
+ * not a report. Ignores claims of leadership, because the Lease is authoritative.
  */
 export function readAgentReport(value: unknown): AgentReport | undefined {
   const { version, peers, apply, publish } = readFields(value);

@@ -17,17 +17,19 @@ function finding(observation: StatusObservation, isSilent: boolean, detail: stri
     code: isSilent ? "leader-silent" : "leader-missing",
     detail: `Lease ${peersNamespace}/${peersLease} ${detail}`,
     action: isEmpty
-      ? "an agent takes it once there is one: enable a namespace with validators"
-      : "look into the agents' logs: kubectl -n NAMESPACE logs POD -c peer-agent",
+      ? "the first agent will acquire it: enable a namespace with validators"
+      : "check the agents' logs: kubectl -n NAMESPACE logs POD -c peer-agent",
   };
 }
 
 function describeRenewal(secondsAgo: number): string {
   if (Number.isNaN(secondsAgo)) return "never";
-  return secondsAgo > 0 ? `${secondsAgo} s ago` : `${-secondsAgo} s in the future, and so at no known time,`;
+  return secondsAgo > 0
+    ? `${secondsAgo} s ago`
+    : `${-secondsAgo} s in the future (the actual time is unknown)`;
 }
 
-/** Which agent is elected, and whether it shows itself, by the Lease alone. */
+/** Which agent is the leader and whether it is alive, based only on the Lease. */
 export function readLeader(observation: StatusObservation): ReadLeader {
   const { lease, isLeaseRenewed = false, now, peersNamespace, peersLease } = observation;
   if (lease.state === "unknown")
@@ -48,8 +50,8 @@ export function readLeader(observation: StatusObservation): ReadLeader {
 }
 
 /**
- * The pod, as `namespace/pod`, that holds the Lease and renews it; undefined when none of those seen does. It does not
- * rely on what a pod says of itself.
+ * The pod, as `namespace/pod`, that holds and renews the Lease; undefined if no observed pod does. Does not rely on the
+ * pods' own reports.
  */
 export function leadingPod(observation: StatusObservation): string | undefined {
   const { leader, findings } = readLeader(observation);

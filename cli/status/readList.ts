@@ -25,7 +25,7 @@ export function readList(observation: StatusObservation): ReadList {
   const where = `ConfigMap ${peersNamespace}/${peersConfigMap}`;
   if (list.state === "unknown") return { findings: [notVisible(where, list.detail)] };
   if (list.state === "absent") {
-    const action = "the provisioner, a part of the webhook, makes it: look into the webhook's logs";
+    const action = "the provisioner, a part of the webhook, creates it: check the webhook's logs";
     const detail = `${where} does not exist`;
     return { findings: [{ severity: "problem", code: "list-missing", detail, action }] };
   }
@@ -36,15 +36,15 @@ export function readList(observation: StatusObservation): ReadList {
         {
           severity: "warning",
           code: "list-missing",
-          detail: `${where} is there, and no agent has written to it yet`,
-          action: "the first agent does: enable a namespace with validators, or restart those that are there",
+          detail: `${where} exists, but no agent has written to it yet`,
+          action:
+            "the first agent will write it: enable a namespace with validators, or restart existing validators",
         },
       ],
     };
   const parsed = parsePeerDocument(data);
   if (!parsed.ok) {
-    const action =
-      "agents go on with the last good list; the elected one writes a new one at the next change";
+    const action = "agents keep the last good list; the leader writes a new one at the next change";
     const detail = `${where}: ${parsed.detail}`;
     return { findings: [{ severity: "problem", code: "list-invalid", detail, action }] };
   }
@@ -53,7 +53,7 @@ export function readList(observation: StatusObservation): ReadList {
   const edited: Finding = {
     severity: "warning",
     code: "list-edited",
-    detail: `${where}: the annotation ${annotations.hash} is ${written ?? "missing"}, and that of peers.json is ${hash}`,
+    detail: `${where}: the annotation ${annotations.hash} is ${written ?? "missing"}, but the hash of peers.json is ${hash}`,
     action: `find out who wrote it: kubectl -n ${peersNamespace} get configmap ${peersConfigMap} -o yaml --show-managed-fields`,
   };
   return {

@@ -5,7 +5,7 @@ import { visibleLine } from "../visibleText.ts";
 import { describeCore, describeProgress, describeQuorum } from "./readAgentReport.ts";
 import type { AgentStatus, NamespaceStatus, Status, StatusPart } from "./Status.ts";
 
-/** Rows of cells in columns of the width that they need; the first row is the heading. */
+/** Aligns cells in columns that fit their content. The first row is the heading. */
 function renderTable(cells: readonly (readonly string[])[]): readonly string[] {
   const rows = cells.map((row) => row.map(visibleLine));
   const widths: number[] = [];
@@ -19,12 +19,12 @@ function renderTable(cells: readonly (readonly string[])[]): readonly string[] {
   );
 }
 
-/** A fact that is absent: there is none, or the user may not read it. */
+/** The text for a missing fact, which either does not exist or can't be read. */
 function absence({ unknown }: Status, part: StatusPart, none = "none"): string {
   return unknown.includes(part) ? "unknown" : none;
 }
 
-/** Names and texts: webhook, list, leader, sources, linked clusters. */
+/** Labels and values for the webhook, list, leader, sources and linked clusters. */
 export function describeFacts(status: Status): readonly (readonly [string, string])[] {
   const { webhooks, list, leader, links, sources } = status;
   const networks = Object.entries(list?.networks ?? {}).map(([network, count]) => `${network} ${count}`);
@@ -55,9 +55,9 @@ export function describeFacts(status: Status): readonly (readonly [string, strin
 }
 
 interface StatusView {
-  /** All columns, and all findings one by one. */
+  /** Show all columns, and don't collapse findings. */
   readonly wide?: boolean;
-  /** Only the namespaces and agents that something is wrong with. */
+  /** Show only namespaces and agents with problems. */
   readonly problems?: boolean;
 }
 
@@ -108,7 +108,7 @@ export function namespaceRows(namespaces: readonly NamespaceStatus[]): readonly 
 
 const headlines: Partial<Record<Verdict, readonly string[]>> = {
   well: ["no problems found"],
-  unknown: ["nothing wrong was found, but you may not read everything"],
+  unknown: ["nothing wrong was found, but some data could not be read"],
 };
 
 /** A table, or why there is none. */
@@ -125,10 +125,10 @@ function isWell({ copy, barePods }: NamespaceStatus): boolean {
   return ["original", "current", "other"].includes(copy) && barePods === 0;
 }
 
-/** Agents that `--problems` shows one by one, so that a large fleet fits a screen. */
+/** Maximum number of agents that `--problems` lists, so that a large fleet fits on a screen. */
 const mostTroubled = 10;
 
-/** A status for people: problems first. */
+/** Renders a status as text, problems first. */
 export function renderStatus(status: Status, { wide = false, problems = false }: StatusView = {}): string {
   const { findings, verdict, unknown } = status;
   const troubled = new Set(findings.map(({ pod }) => pod));

@@ -17,28 +17,28 @@ import { type StatusObservation, observeStatus } from "./observeStatus.ts";
 import { renderStatus } from "./renderStatus.ts";
 
 /** What `status --help` prints. */
-const statusHelp = `Show the whole fleet: the published list, the elected agent, the enabled namespaces, and what each agent says of itself
-and its Core; what is wrong comes first.
+const statusHelp = `Show the whole fleet: the published list, the elected agent, the enabled namespaces, and the state of each agent
+and its Core. Problems come first.
 
 Usage: kubectl stellar-peers status [-n NAMESPACE] [OPTIONS]
 
 ${clusterHelp}
   -n, --namespace NAMESPACE   Only this namespace's copy of the list and pods.
   -A, --all-namespaces        All enabled namespaces, which is the default.
-      --problems              Only the namespaces and the first agents that something is wrong with.
-  -w, --watch                 Again every 5 s, until Ctrl-C, whatever fails meanwhile.
-      --graph FILE.svg        Also draw who is connected to whom, by network, with what is planned and missing.
-      --report FILE.html      Also write the page that "dashboard" serves, as it is now.
-  -o, --output wide|json|yaml More columns, or for programs; json with --watch is one line each time.
+      --problems              Show only the namespaces and the first few agents with problems.
+  -w, --watch                 Refresh every 5 s until Ctrl-C, even after API errors.
+      --graph FILE.svg        Also draw each network's connections, including planned ones that are missing.
+      --report FILE.html      Also write a snapshot of the page that "dashboard" serves.
+  -o, --output wide|json|yaml More columns, or machine-readable output; json with --watch prints one line per refresh.
 
-This changes nothing. It asks agents through the API server, with your own rights. The chart's ClusterRole
-RELEASE-viewer has every right that it needs.
+This changes nothing. It queries agents through the API server, with your own permissions. The chart's ClusterRole
+RELEASE-viewer grants all required permissions.
 
-Exit codes: 0 all is well, 1 something is wrong (a problem or a warning), 3 nothing wrong was found, but you may not
-read everything.
+Exit codes: 0 all is well, 1 something is wrong (a problem or a warning), 3 nothing wrong was found, but some data
+could not be read.
 `;
 
-/** Writes a file, in the place of what it held. @throws CommandError */
+/** Creates or overwrites a file. @throws CommandError */
 async function writeOutput(path: string, text: string): Promise<void> {
   try {
     await writeFile(path, text);
@@ -59,7 +59,7 @@ const options = {
   report: { type: "string" },
 } as const;
 
-/** Milliseconds from one look to the next. */
+/** Polling interval in milliseconds. */
 const pause = 5_000;
 
 interface Files {
@@ -67,7 +67,7 @@ interface Files {
   readonly report: string | undefined;
 }
 
-/** The pictures that were asked for. */
+/** Writes the graph and the report, if requested. */
 async function write({ graph, report }: Files, observation: StatusObservation): Promise<void> {
   if (graph === undefined && report === undefined) return;
   const fleet = planFleet(observation);
@@ -75,7 +75,7 @@ async function write({ graph, report }: Files, observation: StatusObservation): 
   if (report !== undefined) await writeOutput(report, renderPage(pageAssets, fleet));
 }
 
-/** Shows it again and again; while the cluster can't be read, it says why, and ends nothing. */
+/** Shows the status repeatedly. If the cluster can't be read, prints the error and retries. */
 async function watch(show: (signal: AbortSignal) => Promise<number>, terminal: Terminal): Promise<number> {
   const signal = terminal.interrupted();
   let code: number = exitCodes.ended;
@@ -102,7 +102,9 @@ function describeTime(milliseconds: number): string {
 function readOptions(args: readonly string[]) {
   const { values, positionals } = parseOptions(args, options);
   if (positionals.length > 0)
-    throw new UsageError(`${positionals.join(" ")}: a namespace is given with -n; nothing else can be named`);
+    throw new UsageError(
+      `${positionals.join(" ")}: use -n to specify a namespace; status takes no arguments`,
+    );
   return {
     ...values,
     namespace: values["all-namespaces"] ? undefined : values.namespace,
@@ -129,7 +131,7 @@ async function run(args: readonly string[], terminal: Terminal): Promise<number>
     const text = data ?? renderStatus(status, { wide: format === "wide", problems });
     if (watching && data === undefined) {
       terminal.clear();
-      terminal.stdout(`${describeTime(observation.now)}, again every ${pause / 1000} s\n`);
+      terminal.stdout(`${describeTime(observation.now)}, refreshing every ${pause / 1000} s\n`);
     }
     terminal.stdout(text);
     return verdictCodes[status.verdict];
@@ -144,7 +146,7 @@ async function run(args: readonly string[], terminal: Terminal): Promise<number>
 /** `status`: the whole fleet on one screen, problems first. */
 export const statusCommand: Command = {
   name: "status",
-  summary: "Show the whole fleet: list, leader, copies and what each agent says; problems first.",
+  summary: "Show the whole fleet: list, leader, copies and each agent's state; problems first.",
   help: statusHelp,
   options,
   run,

@@ -11,7 +11,7 @@ function isActiveValidator({ spec }: StellarNode): boolean {
   return typeof nodeType === "string" && nodeType.toLowerCase() === "validator" && suspended !== true;
 }
 
-/** Why agents leave its namespace out, and what to do; undefined where they count it, or that can't be seen. */
+/** Why agents ignore a namespace, and what to do. Undefined if they include it or namespaces can't be read. */
 function describeExclusion(
   { namespaces, settings }: StatusObservation,
   namespace: string,
@@ -20,18 +20,18 @@ function describeExclusion(
   const known = namespaces.state === "seen" ? namespaces.value : [];
   const own = known.find(({ metadata }) => metadata.name === namespace);
   if (own?.metadata.labels?.[labels.injection] === "enabled") return undefined;
-  const why = `namespace-not-enabled: agents count validators of enabled namespaces alone, and ${namespace} is not one`;
+  const why = `namespace-not-enabled: agents only discover validators in enabled namespaces, and ${namespace} is not one`;
   const label = nextSteps["namespace-not-enabled"].replace("NAMESPACE", namespace);
   return { why, action: `${label}, or set agent.discovery.namespaces to all` };
 }
 
 export interface UnlistedValidators {
-  /** Validators that are not suspended; absent where StellarNodes can't be seen. */
+  /** Number of validators that are not suspended. Absent if StellarNodes can't be read. */
   readonly validators?: number;
   readonly findings: readonly Finding[];
 }
 
-/** StellarNodes that should be in the list, and those that are not. */
+/** Counts the StellarNodes that should be in the list, and reports any that are missing. */
 export function unlistedValidators(
   observation: StatusObservation,
   peers: readonly Peer[] | undefined,
@@ -56,7 +56,7 @@ export function unlistedValidators(
       detail: `StellarNode ${namespace}/${name}${among}${excluded ? `: ${excluded.why}` : ""}`,
       action:
         excluded?.action ??
-        `see whether a Service shows its pod: kubectl -n ${namespace} get endpointslices -o wide`,
+        `check that a Service selects its pod: kubectl -n ${namespace} get endpointslices -o wide`,
     };
   });
   return { validators: active.length, findings };

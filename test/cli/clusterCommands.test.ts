@@ -40,7 +40,7 @@ before(async () => {
   const objects: readonly KubeObject[] = [
     namespaceObject("stellar-system", {}),
     namespaceObject("validators"),
-    // Made before the webhook's configuration is: it passes no webhook.
+    // Created before the webhook configuration, so no webhook sees it.
     livePod({ ownerReferences: [] }),
     deployment.value,
     configuration,
@@ -56,7 +56,7 @@ after(async () => {
 });
 
 describe("against an API server", () => {
-  test("explain says of a pod what is in its way", async () => {
+  test("explain says why a pod has no agent", async () => {
     const { code, output, remarks } = await run(["explain", "pod/core-0", "-n", "validators", "-o", "json"]);
     assert.deepEqual([code, remarks], [0, ""]);
     const { verdict, findings } = JSON.parse(output) as Explanation;
@@ -118,7 +118,7 @@ describe("against an API server", () => {
     assert.equal(code, 0);
     assert.match(output, /^Pod validators\/core-0: not injected/);
     const { remarks } = await run(["explain", "validators/core-0", "-n", "other"]);
-    assert.match(remarks, /validators\/core-0 is in namespace validators, and -n says other/);
+    assert.match(remarks, /validators\/core-0 is in namespace validators, but -n specifies other/);
   });
 
   test("link prints a Secret for the other cluster, and says which validators can be reached from there", async () => {
@@ -149,16 +149,19 @@ describe("against an API server", () => {
     assert.doesNotMatch(remarks, /0 of 0/);
   });
 
-  test("link says when a token ends that the API server gives for a shorter time than asked", async () => {
+  test("link warns if the API server shortens the token's lifetime", async () => {
     const { code, remarks } = await run(["link", "--name", "east", "--expires", "720h"]);
-    const [, end = ""] = /^warning: the token expires at (\S+), earlier than asked/m.exec(remarks) ?? [];
+    const [, end = ""] = /^warning: the token expires at (\S+), earlier than requested/m.exec(remarks) ?? [];
     const hours = (Date.parse(end) - systemClock.now()) / 3_600_000;
     assert.deepEqual([code, Math.round(hours)], [0, 24], remarks);
   });
 
   test("link needs a name that the other cluster can use, and a release", async () => {
     assert.match((await run(["link", "--name", "East_1"])).remarks, /give this cluster a name with --name/);
-    assert.match((await run(["link", "--name", "east", "-n", "other"])).remarks, /no release of the chart/);
+    assert.match(
+      (await run(["link", "--name", "east", "-n", "other"])).remarks,
+      /no matching release of the chart/,
+    );
     assert.match((await run(["link", "--name", "east", "--expires", "5s"])).remarks, /must be 10m or longer/);
   });
 

@@ -17,7 +17,7 @@ import { RecordedTerminal } from "./RecordedTerminal.ts";
 
 const control = await useControlPlane(import.meta.url, { alone: true });
 
-/** `status` and `explain -f` exit with 1 where something is wrong, as it is where no kubelet runs what is there. */
+/** `status` and `explain -f` exit with 1 if something is wrong, which is expected here because no kubelet runs. */
 async function run(args: readonly string[], input?: string): Promise<string> {
   const terminal = new RecordedTerminal(input);
   const code = await runCommandLine(args, terminal);
@@ -46,7 +46,7 @@ describe("the commands on a real API server, with the chart installed", { skip: 
   before(async () => {
     namespace = await control.namespace("a", { team: release });
     system = await control.namespace("system");
-    // Of this test's namespaces only: other files share the server.
+    // Select only this test's namespaces, because other test files share the server.
     const values = [
       "cli.enabled=true",
       "fencing.enabled=false",
@@ -76,7 +76,7 @@ describe("the commands on a real API server, with the chart installed", { skip: 
     await control.kubectl(["apply", "-f", "-"], pod(namespace, "old"));
     assert.equal((await explain("old")).reason, "namespace-not-enabled");
 
-    // The server's records of time are whole seconds.
+    // The server's timestamps have a resolution of one second.
     await eventually("the label is younger than the pod", patience, async () => {
       await control.kubectl(["label", "--overwrite", "namespace", namespace, `${labels.injection}=disabled`]);
       await control.kubectl(["label", "--overwrite", "namespace", namespace, `${labels.injection}=enabled`]);
@@ -108,7 +108,7 @@ describe("the commands on a real API server, with the chart installed", { skip: 
     assert.deepEqual([explanation.verdict, explanation.mode], ["injected", "container"]);
   });
 
-  test("a LimitRange that leaves no room is what explain and inject --from-cluster say", async () => {
+  test("explain and inject --from-cluster report a LimitRange that the agent does not fit", async () => {
     const limited = await control.namespace("limited", { team: release, [labels.injection]: "enabled" });
     const spec = { limits: [{ type: "Pod", max: { cpu: "1" } }] };
     const range = { apiVersion: "v1", kind: "LimitRange", metadata: { name: "r", namespace: limited }, spec };

@@ -13,11 +13,11 @@ import { annotations } from "../../lib/contract/names.ts";
 import { RecordedTerminal } from "./RecordedTerminal.ts";
 import { namespaceObject, podObject, statusObservation } from "./status/statusObservation.ts";
 
-/** Title, cursor and colour of a terminal, by C0 and by C1; the other direction; a line of its own. */
+/** Sets a terminal's title, cursor and color with C0 and C1 codes, reverses the text direction and forges a line. */
 const attack = "\u001b]0;owned\u0007\u001b[2J\u009b31m\u202e\u2066<b>\r\nno problems found\u2028";
 const unseen = /[^\P{C}\n]|[\p{Zl}\p{Zp}]/u;
 
-/** A cluster in which all that others write is an attack. */
+/** A cluster in which every untrusted string is an attack. */
 function attacked(): StatusObservation {
   const peer = {
     name: attack,

@@ -44,7 +44,7 @@ describe("the program", { concurrency: 2 }, () => {
     const directory = await mkdtemp(join(tmpdir(), "old-node-"));
     const start = async (version: string) => {
       await writeFile(join(directory, "node"), `#!/bin/sh\necho ${version}\n`, { mode: 0o755 });
-      // Without an extension, as kubectl has its plugins: an older Node can't read such a module.
+      // kubectl plugins have no file extension, and an older Node can't load such a module.
       const plugin = join(directory, "kubectl-stellar_peers");
       await copyFile(entry, plugin);
       await chmod(plugin, 0o755);
@@ -78,19 +78,19 @@ describe("the program", { concurrency: 2 }, () => {
   });
 
   const wrong: readonly (readonly [readonly string[], RegExp])[] = [
-    [[], /no command is given; there are check, status, dashboard, explain, inject, link, logs/],
+    [[], /no command given; the commands are check, status, dashboard, explain, inject, link, logs/],
     [["uninject"], /no command "uninject"; did you mean inject\?/],
-    [["frobnicate"], /no command "frobnicate"; there are check, status, dashboard, explain/],
+    [["frobnicate"], /no command "frobnicate"; the commands are check, status, dashboard, explain/],
     [["inject", "--nope"], /no option --nope\n/],
     [["status", "--contxt", "a"], /no option --contxt; did you mean --context\?/],
     [["explain"], /either a pod's name or -f FILE/],
     [["explain", "a", "-f", "b"], /either a pod's name or -f FILE/],
-    [["explain", "a", "b"], /one pod can be explained at a time/],
+    [["explain", "a", "b"], /specify only one pod/],
     [["explain", "a", "-o", "xml"], /-o xml: must be json, yaml or wide/],
     [["explain", "a", "-o=xml"], /-o xml: must be json, yaml or wide/],
     [["-n", "a", "--kubeconfig=no-such-file", "status"], /no-such-file/],
     [["explain", "a"], /there is no kubeconfig; give one with --kubeconfig/],
-    [["status", "validators"], /a namespace is given with -n/],
+    [["status", "validators"], /use -n to specify a namespace/],
     [["status", "--kubeconfig", "no-such-file"], /no-such-file/],
   ];
   for (const [args, message] of wrong)
@@ -135,7 +135,7 @@ describe("the program", { concurrency: 2 }, () => {
     const manifest = "# a comment\nkind: ConfigMap\n";
     const { code, output, remarks } = await run(["inject", "-f", "-", "--image", "agent:1"], manifest);
     assert.deepEqual([code, output], [0, manifest]);
-    assert.match(remarks, /^standard input: there is no pod/);
+    assert.match(remarks, /^standard input: no pods or workloads found/);
   });
 
   test("a broken manifest fails with 1, the line, and what to do", async () => {

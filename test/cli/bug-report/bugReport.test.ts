@@ -70,7 +70,7 @@ test("names and addresses have the same stand-ins everywhere", () => {
   assert.equal(replace("alpha, alphabet, 10.0.0.2, 10.0.0.1"), "validator-1, alphabet, address-2, address-1");
 });
 
-test("so have those of the release, of its pods and nodes, and of what Events tell of", () => {
+test("names of the release, its pods and nodes, and objects in Events are replaced", () => {
   const webhook = { ...podObject("hook-7", false), spec: { nodeName: "acme-node-7" } };
   const event = {
     ...podObject("e", false),
@@ -90,7 +90,7 @@ test("so have those of the release, of its pods and nodes, and of what Events te
   );
 });
 
-test("and those of workloads and claims, but not this project's own", () => {
+test("names of workloads and claims are replaced, but not this project's own", () => {
   const pod = {
     ...podObject("acme-0", false),
     spec: { volumes: [{ name: "data", persistentVolumeClaim: { claimName: "data-acme-0" } }] },
@@ -108,7 +108,7 @@ test("and those of workloads and claims, but not this project's own", () => {
   assert.match(replace(text), /ConfigMap stellar-peers$/);
 });
 
-test("of a pod's log 2 MiB are read at most, and what came before it broke off counts", async () => {
+test("at most 2 MiB of a pod's log are read, and lines before a failure are kept", async () => {
   const asked: unknown[] = [];
   const api: Pick<ClusterApi, "lines"> = {
     async *lines({ query }) {

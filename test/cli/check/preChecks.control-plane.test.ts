@@ -106,7 +106,7 @@ describe("check --pre on a real API server", { skip: control.skip }, () => {
     );
   });
 
-  test("says which rights are missing, and does not say well of what it may not see", async () => {
+  test("names missing permissions, and does not pass checks that it can't run", async () => {
     const namespace = await control.namespace("foreign");
     const { code, found } = await check("-n", namespace, "--as", "jane");
     assert.equal(code, 1);

@@ -94,7 +94,7 @@ interface TriedPod extends KubeObject {
   };
 }
 
-/** A validator as it runs, with all that the server refuses in a new pod. */
+/** A running validator, including the fields that the server rejects in a new pod. */
 const running = {
   metadata: {
     namespace: "stellar",
@@ -110,7 +110,7 @@ const running = {
   },
 };
 
-/** Findings in a cluster where `refuse` says what its policies have against a pod. */
+/** The findings in a cluster whose policies reject a pod with the message that `refuse` returns. */
 async function tried(
   pods: readonly object[],
   refuse: (pod: TriedPod) => string | undefined,
@@ -165,7 +165,7 @@ test("check --pre tries a plain pod where no validator can be copied, or there i
   const without = { ...running, metadata: { ...running.metadata, labels: disabled } };
   assert.deepEqual(await tried([without], () => undefined), []);
   assert.deepEqual(await tried([], probeless), [
-    "not-visible: pods in namespace stellar: the server refuses one without an agent, too: stellar-core has no probe",
+    "not-visible: pods in namespace stellar: the server refuses a pod even without an agent: stellar-core has no probe",
   ]);
 });
 

@@ -12,7 +12,7 @@ import { podObject } from "../status/statusObservation.ts";
 
 const { signal } = new AbortController();
 
-/** A client of an API server that answers like this. */
+/** Calls `use` with a client of an API server that handles requests with `answer`. */
 async function withServer(answer: RequestListener, use: (api: ClusterClient) => Promise<void>) {
   const server = createServer(answer).listen(0, "127.0.0.1");
   await once(server, "listening");
@@ -28,7 +28,7 @@ async function withServer(answer: RequestListener, use: (api: ClusterClient) => 
   }
 }
 
-/** Of an agent whose Core reaches none of so many peers, which is what it says most about. */
+/** The largest status that an agent returns: its Core reaches none of its `count` peers. */
 function longStatus(count: number): string {
   const detail = "it answers, but no connection lasts".padEnd(150, ".");
   const name = "v".repeat(63);

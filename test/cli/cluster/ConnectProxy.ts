@@ -2,10 +2,10 @@ import { once } from "node:events";
 import { createServer, type Server } from "node:http";
 import { type AddressInfo, connect, type Socket } from "node:net";
 
-/** An HTTP proxy on loopback that leads every CONNECT to one server, whatever name is asked for. */
+/** An HTTP proxy on loopback that forwards every CONNECT to one server, regardless of the requested host. */
 export class ConnectProxy {
   readonly url: string;
-  /** `HOST:PORT` of each CONNECT since the last look. */
+  /** `HOST:PORT` of each CONNECT since the last check. */
   readonly asked: string[] = [];
   readonly #server: Server;
   readonly #sockets = new Set<Socket>();

@@ -27,7 +27,7 @@ test("a credential plugin that failed once is asked again", async () => {
     clock: systemClock,
   });
   try {
-    await assert.rejects(plugin.applyAuthentication(undefined, {}), /failed: it ended with 1/);
+    await assert.rejects(plugin.applyAuthentication(undefined, {}), /failed: it exited with 1/);
     const options: RequestOptions = {};
     await plugin.applyAuthentication(undefined, options);
     assert.deepEqual(options.headers, { Authorization: "Bearer a" });

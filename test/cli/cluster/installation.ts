@@ -7,11 +7,11 @@ import type { LabelSelector } from "../../../lib/kube/matchesSelector.ts";
 export interface InstallationChanges {
   readonly caBundle?: string;
   readonly available?: number;
-  /** Of namespaces, besides `injection=enabled`. */
+  /** Namespace labels to require in addition to `injection=enabled`. */
   readonly selector?: Readonly<Record<string, string>>;
-  /** Of pods. */
+  /** Selects pods. */
   readonly objectSelector?: LabelSelector;
-  /** Of the configuration, and where it is installed. */
+  /** The configuration's name and the release's namespace. */
   readonly name?: string;
   readonly namespace?: string;
   readonly environment?: Readonly<Record<string, string>>;
@@ -21,7 +21,7 @@ export interface InstallationChanges {
 
 const created = "2026-01-01T00:00:00Z";
 
-/** A release of the chart in stellar-system that is in good health, except for what a test says. */
+/** A healthy release of the chart in stellar-system, with the test's changes. */
 export function installation(changes: InstallationChanges = {}): Installation {
   const {
     caBundle = "Q0E=",

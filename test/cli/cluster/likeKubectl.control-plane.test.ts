@@ -16,7 +16,7 @@ const control = await useControlPlane(import.meta.url);
 
 type Environment = Readonly<Record<string, string>>;
 
-/** What the server says of a pod that is not there, or of a user who may not ask. */
+/** The server's message for a missing pod or a forbidden request. */
 const serverWords = /pods "nobody" (?:not found|is forbidden: User "[^"]+")/;
 
 describe("the command line beside kubectl", { skip: control.skip }, () => {
@@ -41,7 +41,7 @@ describe("the command line beside kubectl", { skip: control.skip }, () => {
     return terminal.remarks;
   }
 
-  /** Both get the same answer from the server, and it is this one; undefined: both get none. */
+  /** Expects kubectl and the CLI to get `answer` from the server, or no response if it is undefined. */
   async function expectBoth(
     answer: string | undefined,
     environment: Environment,
@@ -62,7 +62,7 @@ describe("the command line beside kubectl", { skip: control.skip }, () => {
     readonly current?: string;
   }
 
-  /** Writes a kubeconfig with one context, cluster and user of a name. */
+  /** Writes a kubeconfig with one context, cluster and user, all called `name`. */
   async function write(path: string, { cluster, user, name = "real", current }: Parts): Promise<string> {
     const authority = Buffer.from(control.ca).toString("base64");
     const content = {
@@ -108,7 +108,7 @@ describe("the command line beside kubectl", { skip: control.skip }, () => {
     await writeFile(file("ca.pem"), control.ca);
     const environment = { KUBECONFIG, SSL_CERT_FILE: file("ca.pem") };
     assert.equal(serverWords.exec(await askKubectl(environment, []))?.[0], found);
-    // A process reads them once.
+    // Start a new process, because each process reads the system's certificates only once.
     const env = { PATH: process.env["PATH"], HOME: directory, ...environment };
     const own = promisify(execFile)(process.execPath, ["cli/main.ts", "explain", "nobody"], { env });
     await assert.rejects(own, ({ stderr }: { readonly stderr: string }) => stderr.includes(found));

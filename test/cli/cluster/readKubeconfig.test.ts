@@ -60,7 +60,7 @@ test("contexts, clusters and users that are incomplete disturb only those who ch
   await writeFile(kubeconfig, stringify(text));
   assert.equal(readKubeconfig({ kubeconfig }, {}).config.getCurrentCluster()?.server, "https://127.0.0.1");
   assert.throws(() => readKubeconfig({ kubeconfig, context: "dev" }, {}), /no context dev with a cluster/);
-  // What `kind delete cluster` leaves.
+  // `kind delete cluster` leaves this behind.
   await writeFile(
     kubeconfig,
     stringify({ clusters: null, contexts: null, "current-context": "", users: null }),

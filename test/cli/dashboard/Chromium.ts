@@ -37,7 +37,7 @@ interface Call {
   readonly reject: (error: Error) => void;
 }
 
-/** A Chromium without a window, led through the DevTools protocol by two pipes (`--remote-debugging-pipe`). */
+/** A headless Chromium, controlled with the DevTools protocol over two pipes (`--remote-debugging-pipe`). */
 export class Chromium {
   readonly #process: ChildProcess;
   readonly #directory: string;
@@ -82,7 +82,7 @@ export class Chromium {
     return answer;
   }
 
-  /** What happens in the page of a session. */
+  /** Subscribes to the events of a session's page. */
   listen(sessionId: string, listener: (message: Message) => void): void {
     this.#listeners.set(sessionId, listener);
   }

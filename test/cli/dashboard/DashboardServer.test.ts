@@ -32,7 +32,7 @@ describe("the dashboard's server", () => {
 
   after(async () => server.close());
 
-  /** Any path and any headers, as no browser sends them. */
+  /** Sends a request with any path and headers, even those that a browser would not send. */
   async function ask(path: string, headers: Readonly<Record<string, string>> = {}, method = "GET") {
     const { hostname, port } = new URL(server.url);
     const outgoing = request({ hostname, port, path, method, headers }).end();
@@ -40,7 +40,7 @@ describe("the dashboard's server", () => {
     return { status: incoming.statusCode as number, headers: incoming.headers, body: await text(incoming) };
   }
 
-  test("is on the loopback interface, and gives the page to who has its address", async () => {
+  test("listens on the loopback interface, and serves the page at its secret URL", async () => {
     assert.match(server.url, /^http:\/\/127\.0\.0\.1:\d+\/[\w-]{32}\/$/);
     const { body, headers, status } = await ask(new URL(server.url).pathname);
     assert.equal(status, 200);
@@ -49,7 +49,7 @@ describe("the dashboard's server", () => {
     assert.equal(headers["referrer-policy"], "no-referrer");
   });
 
-  test("refuses guesses, names of others for this machine, writing, and what is no address", async () => {
+  test("rejects guessed secrets, foreign host names, writes and invalid URLs", async () => {
     const { pathname } = new URL(server.url);
     const guess = `${pathname.slice(0, -2)}${pathname.at(-2) === "A" ? "B" : "A"}/`;
     for (const path of ["/", "/favicon.ico", guess, "//", "http://", "/%"])

@@ -1,7 +1,7 @@
 import type { FleetWatcher } from "../../../cli/dashboard/FleetWatch.ts";
 import type { Fleet, Outage } from "../../../cli/page/Fleet.ts";
 
-/** Fleets as a test wants them, in the place of a watched cluster. */
+/** A fake FleetWatch that serves the fleets that a test provides. */
 export class StagedFleets {
   readonly watchers = new Set<FleetWatcher>();
   #fleet: Fleet;

@@ -11,11 +11,11 @@ interface Evaluation {
   readonly exceptionDetails?: { readonly exception?: { readonly description?: string } };
 }
 
-/** A page in a browser, with all that went wrong in it and all that it asked for. */
+/** A browser tab that records its errors and requests. */
 export class Tab {
-  /** Errors, and what the page's policy refused. */
+  /** Errors and Content Security Policy violations. */
   readonly problems: string[] = [];
-  /** Addresses. */
+  /** The requested URLs. */
   readonly requests: string[] = [];
   readonly #browser: Chromium;
   readonly #session: string;
@@ -58,7 +58,7 @@ export class Tab {
     await this.call("Emulation.setEmulatedMedia", { features });
   }
 
-  /** The value of an expression in the page, as JSON has it. */
+  /** Evaluates an expression in the page and returns its JSON value. */
   async evaluate<T>(expression: string): Promise<T> {
     const options = { expression, awaitPromise: true, returnByValue: true };
     const { exceptionDetails, result } = (await this.call("Runtime.evaluate", options)) as Evaluation;
@@ -81,7 +81,7 @@ export class Tab {
     await this.call("Input.dispatchKeyEvent", { type: "keyUp", ...event });
   }
 
-  /** What is seen, as PNG. */
+  /** Takes a PNG screenshot. */
   async picture(): Promise<Buffer> {
     const { data } = (await this.call("Page.captureScreenshot", { format: "png" })) as { data: string };
     return Buffer.from(data, "base64");

@@ -17,7 +17,7 @@ import { shrinkPicture } from "./shrinkPicture.ts";
 import { StagedFleets } from "./StagedFleets.ts";
 import { Tab, type View } from "./Tab.ts";
 
-/** With PICTURES=1, the pictures of the documentation are taken again. */
+/** PICTURES=1 retakes the screenshots for the documentation. */
 const isDrawing = process.env["PICTURES"] === "1";
 
 const path = findChromium();
@@ -40,7 +40,7 @@ function storyOf(said: string): Story {
   return { lines, gaps: [] };
 }
 
-/** WCAG 2.2, 1.4.3: the smallest contrast of a text with what is behind it, and that text. */
+/** WCAG 2.2, 1.4.3: finds the text with the lowest contrast against its background, and that contrast. */
 const smallestContrast = `(() => {
   const canvas = document.createElement("canvas").getContext("2d", { willReadFrequently: true });
   const known = new Map();
@@ -74,7 +74,7 @@ const smallestContrast = `(() => {
 
 const suite = "the page in a browser";
 
-// A suite that is skipped as a whole counts for nothing.
+// A skipped suite does not appear in the test counts.
 if (path === undefined) test(suite, { skip: "there is no Chromium in PATH" });
 else describe(suite, () => lookAt(path));
 
@@ -97,7 +97,7 @@ function lookAt(chromium: string): void {
     await rm(directory, { recursive: true });
   });
 
-  /** A live page, as soon as it shows this fleet. */
+  /** Opens a live page and waits until it shows this fleet. */
   async function open(fleet: Fleet, view?: View): Promise<Tab> {
     fleets.show(fleet);
     const tab = await Tab.open(browser, server.url, view);
@@ -129,7 +129,7 @@ function lookAt(chromium: string): void {
     await close(tab);
   });
 
-  test("is led by the keyboard: filter, rows, one validator's story, and back", async () => {
+  test("supports the keyboard: filter, rows, one validator's story, and back", async () => {
     const tab = await open(fleetOf(40, 17));
     for (const key of ["/", "1", "2", "ArrowDown", "Enter"]) await tab.press(key);
     await see(tab, "core.waiting");
@@ -142,7 +142,7 @@ function lookAt(chromium: string): void {
     await close(tab);
   });
 
-  test("leaves what is read in its place while it is renewed", async () => {
+  test("keeps the reader's place during updates", async () => {
     const fleet = fleetOf(40, 17);
     const tab = await open(fleet);
     const places = "[...document.querySelectorAll('.validator')].map((one) => one.getAttribute('transform'))";
@@ -218,7 +218,7 @@ function lookAt(chromium: string): void {
     await close(tab);
   });
 
-  test("is the same page as a file, which asks nobody", async () => {
+  test("works as a file, without any requests", async () => {
     const file = join(directory, "report.html");
     await writeFile(file, renderPage(assets, fleetOf(3, -1)));
     const tab = await Tab.open(browser, pathToFileURL(file).href);

@@ -18,7 +18,7 @@ function chunk(type: string, data: Buffer): Buffer {
   return Buffer.concat([length, named, sum]);
 }
 
-/** PNG's prediction of a byte from those to the left, above, and both (W3C PNG, 9.2). */
+/** PNG's prediction of a byte from its left, upper and upper-left neighbors (W3C PNG, 9.2). */
 function predict(filter: number, left: number, up: number, corner: number): number {
   if (filter < 4) return [0, left, up, (left + up) >> 1][filter] ?? 0;
   const [toLeft, toUp] = [Math.abs(up - corner), Math.abs(left - corner)];
@@ -43,10 +43,10 @@ function readPixels(packed: Buffer, width: number, height: number): Buffer {
   return pixels;
 }
 
-/** Squared distance of colors that nobody tells apart. */
+/** Colors within this squared distance look the same. */
 const alike = 60;
 
-/** A screenshot (8 bits, no transparency) with 256 colors: a third of the bytes. */
+/** Reduces a screenshot (8 bits, no transparency) to 256 colors and a third of its size. */
 export function shrinkPicture(png: Buffer): Buffer {
   const chunks = [...chunksOf(png)];
   const header = Buffer.from(chunks[0]?.data ?? []);

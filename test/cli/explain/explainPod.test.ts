@@ -23,7 +23,7 @@ function seen(...installations: readonly ReturnType<typeof installation>[]): Pod
   return { state: "seen", value: installations };
 }
 
-/** What makes of a look at a live pod one at a manifest. */
+/** An observation of a manifest instead of a live pod. */
 function manifest(changes: Partial<PodObservation> = {}): PodObservation {
   const { live: _live, ...observation } = podObservation(changes);
   return observation;
@@ -44,7 +44,7 @@ test("a pod that the webhook configuration's own objectSelector leaves out is to
   const live = withLabels({ [labels.nodeType]: "Validator", batch: "yes" });
   const { reason, findings } = explainPod(podObservation({ live, installations }));
   assert.equal(reason, "pod-not-selected");
-  assert.match(findings[0]?.detail ?? "", /asks of the pod: !batch/);
+  assert.match(findings[0]?.detail ?? "", /requires these labels on the pod: !batch/);
 });
 
 describe("a pod with an agent", () => {
@@ -138,7 +138,7 @@ describe("a pod without an agent", () => {
     for (const [live, finding] of cases) assert.deepEqual(codes(podObservation({ live })), [finding]);
   });
 
-  test("by what its namespace sets to pods, which a live pod's own usage is no part of", () => {
+  test("because of its namespace's limits, not counting a live pod's own usage", () => {
     const resources = { limits: { cpu: "1", memory: "1Gi" } };
     const container: { readonly name: string } = Object.assign({ name: "core" }, { resources });
     const live = livePod({ spec: { containers: [container] } });
@@ -316,7 +316,7 @@ describe("a manifest", () => {
     assert.match(findings[0]?.action ?? "", /^kubectl create namespace validators && kubectl label/);
   });
 
-  test("for a namespace that may not be looked at counts as for an enabled one", () => {
+  test("for an unreadable namespace assumes that the namespace is enabled", () => {
     const namespace = { state: "unknown", detail: "forbidden" } as const;
     assert.equal(explainPod(manifest({ namespace })).verdict, "would-be-injected");
     assert.deepEqual(codes(manifest({ namespace })), ["unknown not-visible"]);
@@ -342,8 +342,8 @@ test("people read the verdict first, then each finding and what to do", () => {
     `Pod validators/core-0: not injected: namespace-not-enabled
   problem namespace-not-enabled: no label on its namespace enables injection
     label peer-discovery.stellar.org/injection on namespace validators is missing
-    what to do: kubectl label --overwrite namespace validators peer-discovery.stellar.org/injection=enabled, then delete pod core-0 and create it again: nothing else does
-    read on: https://git.example/stellar-peer-discovery/blob/v0.0.0-source/docs/guide.md#why-a-pod-gets-no-agent
+    what to do: kubectl label --overwrite namespace validators peer-discovery.stellar.org/injection=enabled, then delete pod core-0 and create it again: it has no controller
+    learn more: https://git.example/stellar-peer-discovery/blob/v0.0.0-source/docs/guide.md#why-a-pod-gets-no-agent
 `,
   );
 });

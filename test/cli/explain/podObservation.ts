@@ -7,7 +7,7 @@ import { installation } from "../cluster/installation.ts";
 
 const enabled = { [labels.injection]: "enabled" };
 
-/** A namespace whose label was written at a time, by the server's records. */
+/** A namespace whose label was written at `time`, according to managedFields. */
 export function namespaceObject(
   own: Readonly<Record<string, string>> = enabled,
   time = "2026-01-01T00:00:00Z",
@@ -39,7 +39,7 @@ export function livePod(changes: Partial<ClusterPod["metadata"]> & Pick<ClusterP
   } satisfies ClusterPod;
 }
 
-/** A look at a live pod in an enabled namespace under a healthy webhook, except for what a test says. */
+/** An observation of a live pod in an enabled namespace with a healthy webhook, with the test's changes. */
 export function podObservation(changes: Partial<PodObservation> = {}): PodObservation {
   const live = changes.live ?? livePod();
   const installations: Observed<readonly Installation[]> = { state: "seen", value: [installation()] };

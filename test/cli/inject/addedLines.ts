@@ -1,6 +1,6 @@
 /**
- * The lines that `after` has beyond those of `before`, when it has all of them, in their order; undefined when one is
- * missing. Where something was added at the end of a line, that line counts as kept.
+ * The lines that `after` adds to `before`. Undefined unless it keeps all original lines in order. A line with text
+ * appended counts as kept.
  */
 export function addedLines(before: string, after: string): readonly string[] | undefined {
   const kept = before.split("\n");
@@ -14,7 +14,7 @@ export function addedLines(before: string, after: string): readonly string[] | u
   return kept.slice(next).every((line) => line === "") ? added : undefined;
 }
 
-/** Whether a line has all characters of another, in their order: insertions within a line leave those. */
+/** Whether `line` contains all characters of `wanted` in order, as it does after insertions. */
 function holds(line: string, wanted: string): boolean {
   if (line === wanted) return true;
   if (!/[[{]/.test(wanted)) return false;

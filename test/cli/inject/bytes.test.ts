@@ -167,8 +167,8 @@ describe("JSON", () => {
 
 describe("what kubectl does not read as YAML is an error with its line", () => {
   for (const [what, text, pattern] of [
-    ["a document behind its ---", "a: 1\n--- {b: 2}\n", /line 2: .*behind ---/],
-    ["dashes that are no separator", "a: 1\n-----\nb: 2\n", /line 2: .*behind ---/],
+    ["a document behind its ---", "a: 1\n--- {b: 2}\n", /line 2: .*follows ---/],
+    ["dashes that are no separator", "a: 1\n-----\nb: 2\n", /line 2: .*follows ---/],
     ["a second document behind ...", "a: 1\n...\nb: 2\n", /line 3: .*\.\.\./],
     ["a quoted text that goes on at its key's indent", 'a: 1\nb: "x\ny"\n', /line 2: .*indent/],
     ["a text that goes on at its key's indent", "a: 1\nb: x\ny\nz: 1\n", /line 3: /],

@@ -73,13 +73,13 @@ describe("inject", () => {
   const wrong: readonly (readonly [string, readonly string[], RegExp])[] = [
     ["no file", ["--image", "a:1"], /-f FILE is missing/],
     ["two files", ["-f", "a", "-f", "b", "--image", "a:1"], /one -f/],
-    ["a file without -f", ["a.yaml", "--image", "a:1"], /a\.yaml: manifests are given with -f/],
+    ["a file without -f", ["a.yaml", "--image", "a:1"], /a\.yaml: specify manifests with -f/],
     ["no image", ["-f", validator], /--image IMAGE/],
     ["a wrong image", ["-f", validator, "--image", "A B"], /AGENT_IMAGE is "A B", and must be an image/],
     [
       "an unknown setting",
       ["-f", validator, "--image", "a:1", "--set", "X=1"],
-      /no such setting; there are AGENT_IMAGE/,
+      /no such setting; valid settings are AGENT_IMAGE/,
     ],
     [
       "a setting without a value",

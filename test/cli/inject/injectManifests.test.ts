@@ -71,7 +71,7 @@ describe("pods come out as from the webhook", () => {
   });
 });
 
-/** With the keys of maps in order: which of them comes first says nothing. */
+/** Sorts the keys of maps, because their order is irrelevant. */
 function sorted(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(sorted);
   if (typeof value !== "object" || value === null) return value;

@@ -53,7 +53,7 @@ describe("objects with a pod template", () => {
       assert.match(remarks[0] ?? "", new RegExp(`^${kind} validators/v: not understood: .* at ${where},`));
     });
 
-  test("in a schema are none", () => {
+  test("are not detected in a schema", () => {
     const schema = { properties: { spec: { properties: { containers: { type: "array" } } } } };
     const { remarks } = inject("apiextensions.k8s.io/v1", "CustomResourceDefinition", {
       spec: { versions: [{ schema: { openAPIV3Schema: schema } }] },

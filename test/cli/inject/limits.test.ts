@@ -40,7 +40,7 @@ function outcomes(...objects: readonly object[]): readonly string[] {
   );
 }
 
-describe("inject follows what its input sets to pods", () => {
+describe("inject respects the limits in its input", () => {
   test("LimitRanges of the same namespace, wherever they stand, also in a List", () => {
     assert.deepEqual(outcomes(workload("a", 1), range({ cpu: "1" })), ["limit-range"]);
     const list = { apiVersion: "v1", kind: "List", items: [range({ cpu: "1" })] };

@@ -1,7 +1,7 @@
-/** A null that additions may stand in the place of. */
+/** Nulls, which additions may replace. */
 const nulls = /\b(?:null|Null|NULL)\b|~/g;
 
-/** Whether a text has all characters of another, in their order, nulls aside. */
+/** Whether `after` contains all characters of `before` in order, ignoring nulls. */
 export function onlyAdditions(before: string, after: string): boolean {
   const kept = before.replaceAll(nulls, "");
   let next = 0;

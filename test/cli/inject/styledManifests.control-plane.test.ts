@@ -26,7 +26,7 @@ interface Drawn {
   readonly wanted: unknown;
 }
 
-/** A Secret before and a ConfigMap behind, which have to come out as they went in. */
+/** A Secret before the pod and a ConfigMap after it. Both must stay unchanged. */
 const others = [
   { apiVersion: "v1", kind: "Secret", metadata: { name: "before" }, data: null },
   { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "behind" }, data: { a: "b\nc\n" } },
@@ -34,7 +34,7 @@ const others = [
 
 const drawn: fc.Arbitrary<Drawn> = arbitraryPods.chain((drawnPod) => {
   const pod = { apiVersion: "v1", kind: "Pod", ...drawnPod };
-  // The agent's own label is the one text that is replaced.
+  // The agent's own label is the only string that is replaced.
   if (labelsOf(pod)?.[labels.injected] !== "true") delete labelsOf(pod)?.[labels.injected];
   const wanted = [others[0], patchPod(pod, planInjection(pod, injectionContext())), others[1]];
   const texts = [others[0], pod, others[1]].map((one) => styledText(one));
@@ -68,7 +68,7 @@ function jsonObjects(text: string): readonly unknown[] {
 
 const mark = "example.org/read";
 
-/** kubectl needs a change to make; nobody asked for this one. */
+/** Removes the annotation that was added only because kubectl needs a change to make. */
 function withoutMark(object: unknown): unknown {
   const { metadata } = object as { metadata: { annotations?: Record<string, string> } };
   delete metadata.annotations?.[mark];

@@ -1,11 +1,11 @@
 import * as fc from "fast-check";
 
-/** What decides how each part of a text looks; drawn, so that it shrinks. */
+/** Chooses the style of each part of a text. fast-check generates the choices, so that they shrink. */
 type Choose = <T>(...from: readonly T[]) => T;
 
 const comments = ["", "", "", " # a comment", "   # another: [one]"];
 const gaps = ["", "", "", "", "\n", "# at the margin\n", "      # deep\n", "  \n"];
-/** Texts that need quotes in YAML 1.1, and are not to be broken by additions near them. */
+/** These decide which strings need quotes in YAML 1.1. Nearby additions must not break such strings. */
 const plainText = /^[A-Za-z][A-Za-z0-9/.-]*$/;
 const words = /^(?:y|n|yes|no|on|off|true|false|null)$/i;
 
@@ -29,7 +29,7 @@ function isEmpty(value: unknown): boolean {
   return typeof value !== "object" || value === null || Object.keys(value).length === 0;
 }
 
-/** Lines of a map or a list that is not empty, each ended. */
+/** Renders a non-empty map or list as newline-terminated lines. */
 function block(value: unknown, column: number, choose: Choose): string {
   const indent = " ".repeat(column);
   const step = choose(2, 2, 4);

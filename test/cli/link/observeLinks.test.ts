@@ -14,7 +14,7 @@ const followed = { cluster: "east", ageSeconds: 4, listed: 5, mirrored: 3 };
 const detail = "its API server can't be read: connect ECONNREFUSED";
 const failing = { cluster: "west", ageSeconds: 700, listed: 2, mirrored: 2, problem: "unreachable", detail };
 
-/** Two replicas of the webhook, of which the second leads. */
+/** Two replicas of the webhook. The second is the leader. */
 function replicas(...answers: readonly (readonly unknown[] | ApiError)[]): ClusterApi {
   return {
     list: async () => ({

@@ -35,7 +35,7 @@ describe("a fleet for the page", () => {
     assert.equal(connected?.filter((link) => link.includes(silent)).length, 4);
   });
 
-  test("has validators of linked clusters and from elsewhere, by cluster", () => {
+  test("includes linked and external validators, sorted by cluster", () => {
     const { list, ...rest } = fleetObservation(3, 0);
     assert.ok(list.state === "seen");
     const peers = JSON.parse(list.value.data?.["peers.json"] ?? "") as Peer[];
@@ -70,7 +70,7 @@ describe("a fleet for the page", () => {
     assert.deepEqual(
       networks.map(({ name, validators }) => [name, validators.map(({ core, state }) => `${state} ${core}`)]),
       [
-        ["network unknown", ["unknown you may not ask"]],
+        ["network unknown", ["unknown access denied"]],
         ["testnet", ["healthy healthy"]],
       ],
     );
@@ -81,11 +81,11 @@ describe("a fleet for the page", () => {
     assert.deepEqual(
       findings.map(({ findings: all, title }) => [title, all[0]?.validator]),
       [
-        ["an agent can't be asked for its state", "validators/core-005"],
-        ["an agent goes by other validators than the published list has", "validators/core-004"],
-        ["an agent does not see the API", "validators/core-004"],
+        ["an agent's status can't be read", "validators/core-005"],
+        ["an agent's validators differ from the published list", "validators/core-004"],
+        ["an agent can't reach the API server", "validators/core-004"],
         ["a Core does not pass the health gate", "validators/core-004"],
-        ["a Core is not connected with all planned peers", "validators/core-000"],
+        ["a Core is not connected to all planned peers", "validators/core-000"],
       ],
     );
   });

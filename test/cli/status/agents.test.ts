@@ -23,12 +23,12 @@ function codes(...agents: readonly AgentAnswer[]): readonly string[] {
   );
 }
 
-/** Of three, so many agree. */
+/** A quorum set in which `agree` of three validators agree. */
 function quorum(agree: number, failAt: number): Quorum {
   return { agree, missing: 3 - agree, delayed: 0, disagree: 0, failAt, phase: "EXTERNALIZE" };
 }
 
-/** As the webhook makes it of the pod in that golden directory. */
+/** The injected pod from the given golden directory. */
 function injectedPod(name: string, golden: string): ClusterPod {
   const file = new URL(`../../webhook/inject/golden/${golden}/patched.yaml`, import.meta.url);
   const { spec } = parse(readFileSync(file, "utf8")) as Required<Pick<ClusterPod, "spec">>;
@@ -215,7 +215,7 @@ test("an agent that answers for another pod, as on a shared node, is not taken f
     answers.map(({ state }) => state),
     ["seen", "unreachable"],
   );
-  assert.match(JSON.stringify(answers[1]), /the agent of validators\/alpha-0 has its port/);
+  assert.match(JSON.stringify(answers[1]), /the agent of validators\/alpha-0 is using its port/);
 });
 
 describe("what agents say", () => {
@@ -249,7 +249,7 @@ describe("what agents say", () => {
     );
   });
 
-  test("shows who lives from a file or an old picture, and whose mounted list has long differed", () => {
+  test("shows agents that use a file or a stale picture, or whose mounted list has long differed", () => {
     const answer = agentAnswer("alpha");
     assert.ok(answer.state === "seen" && answer.value.view);
     const { view } = answer.value;
@@ -270,7 +270,7 @@ describe("what agents say", () => {
     assert.deepEqual(stopped, ["warning core-not-healthy"], "the figures are of the last ledger");
   });
 
-  test("says how a Core is that is not healthy", () => {
+  test("describes the state of an unhealthy Core", () => {
     const core = { verdict: "able", reason: "not-synced", detail: "Core's state is Catching up" };
     const agents = new Map([["validators/v-0", agentAnswer("alpha", { core, confirmed: false })]]);
     const status = assessStatus(statusObservation({ agents }));

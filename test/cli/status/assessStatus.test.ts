@@ -227,7 +227,7 @@ describe("namespaces", () => {
     const { findings } = assessStatus(statusObservation({ pods }));
     assert.deepEqual(
       findings.map(({ detail }) => detail),
-      ["pods whose agent is not what pods made now get, version 1.2.3, image agent:1: 1"],
+      ["pods whose agent differs from what new pods get, version 1.2.3, image agent:1: 1"],
     );
   });
 
@@ -264,7 +264,7 @@ describe("what the user may not read", () => {
     assert.equal(status.verdict, "unknown");
     assert.equal(status.unknown.length, 9);
     const text = renderStatus(status);
-    assert.match(text, /^nothing wrong was found, but you may not read everything\n/);
+    assert.match(text, /^nothing wrong was found, but some data could not be read\n/);
     assert.match(
       text,
       /\nwebhook {2}unknown\nlist {5}unknown\nleader {3}unknown\nsources {2}StellarNodes of validators: unknown/,
@@ -295,12 +295,12 @@ test("people read problems first, then the facts, then the namespaces, then the 
     renderStatus(status),
     `problem copy-missing: a namespace has no copy of the list
   namespace validators
-  what to do: the provisioner, a part of the webhook, writes copies: look into the webhook's logs
-  read on: https://git.example/stellar-peer-discovery/blob/v0.0.0-source/docs/troubleshooting.md#a-namespace-has-no-copy
+  what to do: the provisioner, a part of the webhook, writes copies: check the webhook's logs
+  learn more: https://git.example/stellar-peer-discovery/blob/v0.0.0-source/docs/troubleshooting.md#a-namespace-has-no-copy
 warning webhook-degraded: replicas of the webhook are missing
   Deployment stellar-system/spd: 1 of 2 replicas are available
-  what to do: look why: kubectl -n stellar-system describe deployment spd; kubectl -n stellar-system logs deployment/spd
-  read on: https://git.example/stellar-peer-discovery/blob/v0.0.0-source/docs/troubleshooting.md#the-webhook-is-not-ready
+  what to do: find the cause: kubectl -n stellar-system describe deployment spd; kubectl -n stellar-system logs deployment/spd
+  learn more: https://git.example/stellar-peer-discovery/blob/v0.0.0-source/docs/troubleshooting.md#the-webhook-is-not-ready
 
 webhook  stellar-system/spd, 1.2.3, 1 of 2 available
 list     revision 3.7, 2 peers (testnet 2)

@@ -20,7 +20,7 @@ interface Leader {
   readonly renews: boolean;
 }
 
-/** What status says of a leader that last renewed the Lease a second ago, and the milliseconds that this took. */
+/** The status of a leader that last renewed the Lease a second ago, and how many milliseconds it took to get. */
 async function look({
   ahead,
   renews,
@@ -71,7 +71,7 @@ describe("a leader whose clock differs from this machine's", () => {
     assert.deepEqual([codes, took], ["leader-silent", 6_000]);
   });
 
-  test("by little is believed at once", async () => {
+  test("by a small amount is accepted without waiting", async () => {
     const { codes, took } = await look({ ahead: -5_000, renews: true });
     assert.deepEqual([codes, took], ["", 0]);
   });

@@ -68,7 +68,7 @@ export function podObject(name: string, isInjected: boolean, version = "1.2.3"):
   };
 }
 
-/** Of an agent in good health that has one peer, except for what a test says. */
+/** The response of a healthy agent with one peer, with the test's changes. */
 export function agentAnswer(peer: string, changes: Partial<AgentReport> = {}): AgentAnswer {
   const peerString = `10.0.0.${peer === "alpha" ? 1 : 2}:11625`;
   return {
@@ -90,7 +90,7 @@ export function agentAnswer(peer: string, changes: Partial<AgentReport> = {}): A
   };
 }
 
-/** A cluster in good health with one enabled namespace, except for what a test says. */
+/** A healthy cluster with one enabled namespace, with the test's changes. */
 export function statusObservation(changes: Partial<StatusObservation> = {}): StatusObservation {
   const spec = {
     holderIdentity: "validators/alpha-0/alpha-0",
@@ -123,7 +123,7 @@ export function statusObservation(changes: Partial<StatusObservation> = {}): Sta
   };
 }
 
-/** What differs where a second release, with a list of its own, serves the namespace `elsewhere`. */
+/** The changes that add a second release, which serves the namespace `elsewhere` with a separate list. */
 export function besideAnotherRelease() {
   const of = (fleet: string) => ({ [labels.injection]: "enabled", fleet });
   const other = { name: "new", namespace: "peers", environment: { PEERS_NAMESPACE: "peers" } };
