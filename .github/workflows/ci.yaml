@@ -1,5 +1,5 @@
-# What a change must pass: `npm test` with a real kube-apiserver, then the demo. The run on a cluster of one node is
-# .ci/e2e's, for machines that can have one; here kind is one.
+# Every change must pass `npm test` with a real kube-apiserver, then the demo. .ci/e2e runs the single-node cluster
+# tests on machines that support it; this workflow uses kind instead.
 name: ci
 on:
   push:
@@ -26,7 +26,7 @@ jobs:
         with:
           go-version: "1.26"
           cache: false
-      # The control plane's binaries, built from pinned modules: about 7 minutes where they are not in the cache.
+      # The control plane's binaries, built from pinned modules: about 7 minutes on a cache miss.
       - uses: actions/cache@5a3ec84eff668545956fd18022155c47e93e2684 # v4.2.3
         with:
           path: ~/.cache/stellar-peer-discovery

@@ -1,7 +1,6 @@
-# A tag vX.Y.Z becomes two images, a chart and the command line, built from that tag, signed without a key of anybody's
-# (Sigstore, by this workflow's identity), with their provenance and their list of parts. The repository's variable
-# REGISTRY says where to, for instance registry.example/stellar; what it asks for is in the secrets REGISTRY_USER and
-# REGISTRY_PASSWORD.
+# Builds two images, a chart and the CLI from a tag vX.Y.Z, with provenance and SBOMs. Signing is keyless (Sigstore,
+# with this workflow's identity). The repository variable REGISTRY sets the destination, such as
+# registry.example/stellar; the secrets REGISTRY_USER and REGISTRY_PASSWORD hold its credentials.
 name: release
 on:
   push:
@@ -34,7 +33,7 @@ jobs:
           grep -qx "version: $version" charts/stellar-peer-discovery/Chart.yaml
           grep -qx "appVersion: \"\?$version\"\?" charts/stellar-peer-discovery/Chart.yaml
       - run: npm test
-  # What the images stand on, by digest: one for both programs, named in the provenance of each.
+  # The base image's digest: both programs share it, and the provenance of each records it.
   base:
     needs: test
     runs-on: ubuntu-24.04
@@ -102,7 +101,7 @@ jobs:
             BUILD_BASE=${{ needs.base.outputs.image }}
           tags: ${{ vars.REGISTRY }}/stellar-peer-discovery/${{ matrix.program }}:${{ env.VERSION }}
       - run: cosign sign --yes "${{ vars.REGISTRY }}/stellar-peer-discovery/${{ matrix.program }}@${{ steps.build.outputs.digest }}"
-  # Away from the right to sign. What has no fix yet can't hold a release up for good.
+  # Runs without permission to sign. Vulnerabilities with no fix yet don't block a release.
   scan:
     needs: images
     runs-on: ubuntu-24.04
@@ -144,7 +143,7 @@ jobs:
           node-version: 24
       - uses: azure/setup-helm@b9e51907a09c216f16ebe8536097933489208112 # v4.3.0
       - uses: sigstore/cosign-installer@3454372f43399081ed03b604cb2d021dabca52bb # v3.8.2
-      # No script of a package runs beside the right to sign.
+      # Package scripts must not run in a job that can sign.
       - run: npm ci --ignore-scripts
       - run: helm lint --strict charts/stellar-peer-discovery
       - run: echo "$PASSWORD" | helm registry login "${REGISTRY%%/*}" --username "$NAME" --password-stdin

@@ -70,7 +70,7 @@ function startAgent(t: TestContext, index: number, api: KubeApi, clock: VirtualC
 }
 
 describe("candidates that lost the right to read validators", () => {
-  it("leave the Lease to an agent that is no candidate but sees", async (t) => {
+  it("leave the Lease to a non-candidate that can read validators", async (t) => {
     const clock = new VirtualClock();
     const server = new MemoryApi({ clock });
     await openPeersObjects(server, namespace);

@@ -25,10 +25,10 @@ const { memory, ...image } = await readLimits("agent");
 
 const honest = 20;
 
-/** With 500 of them, 100 MB would be held: measured by hand, as it takes 50 s. */
+/** Holding 500 long names would take 100 MB. That case takes 50 s, so we measure it manually. */
 const longNames = Number(process.env["LONG_NAMES"] ?? "60");
 
-/** What etcd takes of one object, less its other fields. */
+/** etcd's size limit for one object, minus the object's other fields. */
 const largest = 1_500_000;
 
 describe("an agent while a tenant creates huge objects", { skip: control.skip, timeout: 300_000 }, () => {
@@ -75,7 +75,7 @@ describe("an agent while a tenant creates huge objects", { skip: control.skip, t
     });
   }
 
-  /** How many validators of the honest network its picture has. */
+  /** The number of the honest network's validators in the agent's picture. */
   async function pictured(): Promise<number> {
     try {
       const response = await fetch(`${url}/metrics`, { signal: AbortSignal.timeout(5_000) });
@@ -88,7 +88,7 @@ describe("an agent while a tenant creates huge objects", { skip: control.skip, t
     }
   }
 
-  /** It sees what is new, within its memory. */
+  /** Adds a validator and checks that the agent sees it without exceeding its memory limit. */
   async function sees(what: string): Promise<void> {
     fleet += 1;
     await server.fleet.create(fleet, fleet - 1);
@@ -149,7 +149,7 @@ describe("an agent while a tenant creates huge objects", { skip: control.skip, t
 
   it("sees the other validators despite a node with far too many values", async () => {
     const values = Array.from({ length: 400_000 }, () => ({}));
-    // Not by our own client, which takes no such answer.
+    // Bypass our own client, which would reject this response.
     const { status } = await callServer({
       ...control,
       method: "POST",

@@ -10,23 +10,23 @@ import type { AuditedRequest } from "./server/AuditLog.ts";
 import { readServerMetrics } from "./server/ServerMetrics.ts";
 import type { ServerCount } from "./server/ServerMetrics.ts";
 
-// A server of its own: what others ask of it would be counted too.
+// Use a dedicated server, because requests from other tests would count too.
 const control = await useControlPlane(import.meta.url, { auditPolicy: AuditLog.policy });
 
-/** Seven that stand for election, and three that don't. */
+/** Seven agents stand for election, and three don't. */
 const agents = 10;
 const candidates = 7;
 const validators = 1_000;
-/** Seconds over which is counted: whole terms of a watch. */
+/** The length of the measurement in seconds: a multiple of the watch timeout. */
 const seconds = Number(process.env["BUDGET_SECONDS"] ?? "60");
 /**
- * The long form (`npm run test:budget`) takes the time to count at rest alone. The short form also counts bookmarks of the
- * server's own watches, and second reads of the Lease, which end after 75 s.
+ * The long form (`npm run test:budget`) waits so that it measures only the steady state. The short form also counts
+ * bookmarks of the server's own watches, and second reads of the Lease, which stop after 75 s.
  */
 const isLong = seconds >= 120;
 const resources = ["namespaces", "stellarnodes", "endpointslices", "leases", "configmaps", "events"];
 
-/** Bytes by millisecond. */
+/** Bytes per millisecond. */
 function spent(
   from: ReadonlyMap<string, ServerCount>,
   to: ReadonlyMap<string, ServerCount>,
@@ -40,7 +40,7 @@ describe("the load of agents on the API server", { skip: control.skip, timeout: 
   let scene: AgentsOnServer;
   let audit: AuditLog;
   let link: MeasuredLink;
-  /** Bytes that the server sends to itself, by resource and millisecond, before there are agents. */
+  /** Bytes per millisecond that the server sends to itself before any agent starts, by resource. */
   const own = new Map<string, number>();
 
   before(async () => {
@@ -73,7 +73,7 @@ describe("the load of agents on the API server", { skip: control.skip, timeout: 
   });
 
   it("is two requests and 4 KB in 30 s for each, unchanged, for a thousand validators, with no picture older than that; a third of those that do not stand for election, and its leader's renewals", async (t) => {
-    // So that each first watch has ended, and those that follow are of the steady kind.
+    // Wait until the first watches have ended, so that only steady-state watches remain.
     await pass(isLong ? 75_000 : 35_000);
     const leader = (await scene.leader(1_000)).identity.split("/")[1];
     const start = await readServerMetrics(control);
@@ -126,7 +126,7 @@ describe("the load of agents on the API server", { skip: control.skip, timeout: 
     );
     t.diagnostic(`the oldest picture meanwhile: ${(oldest / 1_000).toFixed(1)} s`);
     assert.ok(oldest <= 30_500, `a picture was ${oldest} ms old`);
-    // A watch that is opened each 30 s and the time that opening takes, twice: a little less than two.
+    // Two watches each reopen every 30 s plus the time to open, which makes slightly fewer than two requests.
     assert.ok(candidate <= 2.05, `${candidate} requests of a candidate`);
     assert.equal(each(standing, "configmaps") + each(waiting, "configmaps"), 0);
     // An agent that does not stand has no watch of the Lease and reads it once a minute.

@@ -9,7 +9,7 @@ import { AgentsOnServer } from "./server/AgentsOnServer.ts";
 import type { RunningAgent } from "./server/RunningAgent.ts";
 
 const control = await useControlPlane(import.meta.url, { alone: true });
-/** So few that the agent stands for election. */
+/** Few enough that the agent stands for election. */
 const validators = 7;
 const json = { "content-type": "application/json" };
 
@@ -18,7 +18,7 @@ describe("a whole agent with a failing API server", { skip: control.skip, timeou
   let proxy: FaultyProxy;
   let agent: RunningAgent;
   let moved = 0;
-  /** Of each version of the list, how many it names. */
+  /** The number of peers in each version of the list. */
   const counts: number[] = [];
   const call = { signal: AbortSignal.timeout(240_000) };
 

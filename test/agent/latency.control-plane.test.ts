@@ -11,10 +11,10 @@ import { summarize } from "../../tools/bench/measure/summarize.ts";
 const control = await useControlPlane(import.meta.url, { alone: true });
 
 const validators = 100;
-/** Changes, graceful failovers and crashes; `npm run test:latency` has 20 and more of each. */
+/** The numbers of changes, graceful failovers and crashes. `npm run test:latency` runs at least 20 of each. */
 const changes = Number(process.env["LATENCY_CHANGES"] ?? "10");
 const handovers = Number(process.env["LATENCY_HANDOVERS"] ?? "3");
-/** `off`: without the chart's admission policies, to see what they cost. */
+/** `off` disables the chart's admission policies, to measure their cost. */
 const fenced = process.env["FENCE"] !== "off";
 const crashes = Number(process.env["LATENCY_CRASHES"] ?? "1");
 
@@ -37,7 +37,7 @@ describe("how fast the list follows on a real API server", { skip: control.skip,
     t.diagnostic(`${what}: ${durations.length} times, median ${median} ms, p99 ${high} ms, most ${most} ms`);
     return p99;
   };
-  /** Ends the leader; resolves with the milliseconds until another one leads. */
+  /** Stops the leader, and resolves with the milliseconds until another agent leads. */
   const succeed = async (end: (leader: RunningAgent) => Promise<void>): Promise<number> => {
     const leader = await scene.leader(30_000);
     const next = await scene.start();

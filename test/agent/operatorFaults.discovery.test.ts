@@ -30,7 +30,7 @@ function validators(count: number): { nodes: unknown[]; slices: unknown[] } {
   };
 }
 
-/** A Discovery of `v` in pod `v-0`, which has its first picture. */
+/** Starts a Discovery that finds `v` in pod `v-0`, and waits for its first picture. */
 async function discover(
   t: TestContext,
 ): Promise<{ api: TroubledApi; clock: VirtualClock; running: RunningDiscovery }> {
@@ -43,7 +43,7 @@ async function discover(
   return { api, clock, running };
 }
 
-/** What a new leader does that has just seen these peers. */
+/** The plan of a new leader that has just seen these peers. */
 function planFirst(stored: StoredDocument, peers: readonly Peer[]): PublicationPlan {
   const memory = { epoch: 3, lastHash: undefined, restoredAt: -Infinity, shrink: undefined };
   return planPublication({ stored, picture: { peers, age: 0, unchangedFor: 0 }, memory, now: 0 });

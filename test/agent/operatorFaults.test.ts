@@ -36,7 +36,7 @@ const silent = {
 };
 
 function noop(): void {
-  // Nobody counts here.
+  // These tests ignore metrics.
 }
 
 /** Agents that stand for election and publish three validators when they lead. */

@@ -18,7 +18,7 @@ const control = await useControlPlane(import.meta.url, { alone: true });
 
 const program = fileURLToPath(new URL("../../agent/main.ts", import.meta.url));
 
-/** Seconds for which the leader stands still; `npm run test:paused` has 60. */
+/** How long the leader is paused, in seconds. `npm run test:paused` uses 60. */
 const pause = Number(process.env["PAUSE_SECONDS"] ?? "20");
 
 describe("a leader whose process is paused", { skip: control.skip, timeout: 240_000 }, () => {
@@ -91,7 +91,7 @@ describe("a leader whose process is paused", { skip: control.skip, timeout: 240_
     void follow();
     const other = await scene.start();
     await eventually("the other follows", patience, () => other.log.about("leader.changed").length > 0);
-    // The second change waits for the second that lies between two writes: the process stops in the middle of that.
+    // The next change waits out the 1 s between two writes. Pause the process during that wait.
     await lists(await scene.fleet.move(0, 1), patience);
     const changes = leader.logged("discovery.changed").length;
     const unwritten = await scene.fleet.move(1, 1);

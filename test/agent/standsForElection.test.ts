@@ -21,7 +21,7 @@ function upTo(count: number): readonly number[] {
   return Array.from({ length: count }, (_, number) => number);
 }
 
-/** Which of the listed pods stand. */
+/** The listed pods that stand for election. */
 function chosen(peers: readonly Peer[]): readonly string[] {
   const pods = new Set(peers.map(({ pod }) => pod ?? ""));
   return [...pods].filter((pod) => standsForElection({ namespace, pod }, peers)).sort();

@@ -61,7 +61,7 @@ describe("the folders", () => {
     assert.ok(imports.includes("./Agent.ts"), `imports of agent/main.ts are ${imports.join(", ")}`);
   });
 
-  it("know their process in main.ts alone", () => {
+  it("use process only in main.ts", () => {
     const knowing = modules.filter(({ identifiers }) => identifiers.has("process")).map(({ path }) => path);
     assert.deepEqual(
       knowing.filter((path) => !isMain(path)),
@@ -70,7 +70,7 @@ describe("the folders", () => {
     assert.ok(knowing.includes("agent/main.ts"));
   });
 
-  it("take time, timers and randomness from runtime/ alone", () => {
+  it("take time, timers and randomness only from runtime/", () => {
     const globals = ["setTimeout", "setInterval", "setImmediate", "performance"];
     const wrong = modules
       .filter(({ path }) => !path.startsWith("lib/runtime/"))
@@ -118,7 +118,7 @@ describe("a file", () => {
     assert.ok(atLeast(10).includes("agent/Agent.ts"));
   });
 
-  it("is no barrel and no place for things without a name", () => {
+  it("is neither a barrel nor a catch-all", () => {
     const wrong = modules
       .map(({ path }) => path)
       .filter((path) => /(^|\/)(index|utils?|helpers?|managers?|common|misc|shared)(\/|\.ts$)/i.test(path));

@@ -3,7 +3,7 @@ export interface Folder {
   /** A file belongs to the longest of these paths that it is under. */
   readonly path: string;
   readonly holds: string;
-  /** Paths of other folders; `lib/*` is every folder that begins so. */
+  /** Paths of other folders; `lib/*` matches every folder with that prefix. */
   readonly mayImport: readonly string[];
 }
 

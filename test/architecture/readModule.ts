@@ -6,7 +6,7 @@ export interface SourceModule {
   readonly text: string;
   /** What it imports or re-exports, as written. */
   readonly imports: readonly string[];
-  /** Names of what it exports, types among them. */
+  /** The exported names, including types. */
   readonly exports: readonly string[];
   /** It exports more than types. */
   readonly hasValues: boolean;
@@ -26,7 +26,7 @@ function collectIdentifiers(node: unknown, found: Set<string>): void {
   const { type, name } = node as Node;
   if (type === "Identifier" && typeof name === "string") found.add(name);
   for (const [key, child] of Object.entries(node as Node)) {
-    // Names of properties are no references.
+    // Property names are not references.
     if (key === "property" && (node as Node)["computed"] !== true) continue;
     if (key === "key" && (node as Node)["computed"] !== true) continue;
     collectIdentifiers(child, found);

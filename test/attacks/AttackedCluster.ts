@@ -12,15 +12,15 @@ import type { ControlPlane } from "../control-plane/useControlPlane.ts";
 import { RunningProvisioner } from "../webhook/provision/RunningProvisioner.ts";
 import { eventuallySays, outcome } from "./outcome.ts";
 
-/** Who calls, and as which holder of the Lease the fence knows it. */
+/** An API client, and the Lease holder identity that the fence knows it by. */
 export interface Caller {
   readonly identity: string;
   readonly api: HttpKubeApi;
 }
 
 /**
- * A cluster with the chart on a real API server, and those who attack it: a tenant with the built-in role `edit` in one
- * enabled namespace, a validator's pod, the webhook. Every call has the rights of the one who makes it.
+ * A real API server with the chart installed, and its attackers: a tenant with the built-in role `edit` in one enabled
+ * namespace, a validator's pod, and the webhook. Each call uses the caller's permissions.
  */
 export class AttackedCluster {
   readonly admin: HttpKubeApi;
@@ -35,7 +35,7 @@ export class AttackedCluster {
     this.chart = chart;
   }
 
-  /** `values`: more of the chart's, for `--set`. */
+  /** `values`: additional chart values, for `--set`. */
   static async install(control: ControlPlane, values: readonly string[] = []): Promise<AttackedCluster> {
     const admin = new HttpKubeApi({ connection: control.adminConnection, clock: systemClock });
     return new AttackedCluster(control, admin, await InstalledChart.install(control, admin, values));
@@ -48,12 +48,12 @@ export class AttackedCluster {
     this.admin.close();
   }
 
-  /** The bearer of this token. */
+  /** A client that authenticates with this token. */
   bearer(token: string): HttpKubeApi {
     return this.#open(this.#control.connection(token));
   }
 
-  /** Calls with the rights of this user, by impersonation. */
+  /** A client that impersonates this user. */
   impersonator(user: string): HttpKubeApi {
     const { adminConnection } = this.#control;
     return this.#open({
@@ -65,7 +65,7 @@ export class AttackedCluster {
     });
   }
 
-  /** A person with the built-in role `edit` in this namespace, and with no other right. */
+  /** A user with only the built-in role `edit` in this namespace. */
   async tenant(name: string, namespace = this.chart.validators): Promise<HttpKubeApi> {
     // Without a controller manager nothing fills the aggregated role.
     for (const part of ["edit", "view"]) {
@@ -75,18 +75,18 @@ export class AttackedCluster {
     return this.impersonator(name);
   }
 
-  /** A pod with an agent, as the webhook leaves it. */
+  /** A pod with an injected agent. */
   async pod(name: string, namespace?: string): Promise<Caller> {
     const { identity, token } = await this.chart.agent(name, namespace, { [labels.injected]: "true" });
     return { identity, api: this.bearer(token) };
   }
 
-  /** The taken-over webhook. */
+  /** The compromised webhook. */
   async webhook(): Promise<HttpKubeApi> {
     return this.bearer(await this.chart.webhook());
   }
 
-  /** Leads with the webhook's own rights until it is stopped. */
+  /** Runs a provisioner as the leader, with the webhook's permissions, until it is stopped. */
   async startProvisioner(): Promise<RunningProvisioner> {
     const { fullname, peers } = this.chart;
     this.#provisioner = new RunningProvisioner({
@@ -105,7 +105,7 @@ export class AttackedCluster {
     this.#provisioner = undefined;
   }
 
-  /** For one call or a few that follow each other. */
+  /** Options for one call or a short series of calls. */
   get call() {
     return { signal: AbortSignal.timeout(300_000) };
   }
@@ -137,13 +137,13 @@ export class AttackedCluster {
     }
   }
 
-  /** The stored Lease with these changes to its spec, written by that caller. */
+  /** Updates the Lease's spec as the given caller. */
   async claim(api: KubeApi, spec: Lease["spec"]): Promise<string> {
     const stored = await this.admin.get<Lease>(this.leases, this.call);
     return outcome(api.update<Lease>({ ...stored, spec: { ...stored.spec, ...spec } }, this.call));
   }
 
-  /** As a leader whose time has come: the caller holds the Lease. Resolves with the epoch. */
+  /** Acquires the Lease for the caller, as a legitimate leader would. Resolves with the epoch. */
   async lead({ api, identity }: Caller): Promise<number> {
     const stored = (await this.lease())?.spec;
     const leaseTransitions = (stored?.leaseTransitions ?? 0) + (stored?.holderIdentity === identity ? 0 : 1);
@@ -152,7 +152,7 @@ export class AttackedCluster {
     return leaseTransitions;
   }
 
-  /** Makes list and Lease, and resolves once the policies act: some time after they were created. */
+  /** Creates the list and the Lease, and waits for the policies, which take effect after a delay. */
   async openFence({ api, identity }: Caller): Promise<void> {
     for (const { apiVersion, kind, namespace, name } of [this.lists, this.leases])
       await this.admin.create({ apiVersion, kind, metadata: { namespace, name } }, this.call);
@@ -167,7 +167,7 @@ export class AttackedCluster {
     await this.admin.update({ ...((await this.list()) as ConfigMap), data: {} }, this.call);
   }
 
-  /** A merge patch of the list by that caller. */
+  /** Sends a merge patch for the list as the given caller. */
   async patch(api: KubeApi, body: object): Promise<string> {
     return outcome(api.patch(this.lists, { type: "merge", body }, this.call));
   }

@@ -13,10 +13,10 @@ const control = await useControlPlane(import.meta.url);
 
 const rbac = "rbac.authorization.k8s.io";
 
-/** More than one namespace may have; by hand, 6,000 take a few minutes. */
+/** Exceeds the limit for one namespace. A manual run with 6,000 takes a few minutes. */
 const accounts = Number(process.env["ACCOUNTS"] ?? 520);
 
-describe("who took over the webhook", { skip: control.skip, timeout: 900_000 }, () => {
+describe("an attacker who controls the webhook", { skip: control.skip, timeout: 900_000 }, () => {
   let cluster: AttackedCluster;
   let webhook: HttpKubeApi;
   let victim: RoleBinding;
@@ -58,7 +58,7 @@ describe("who took over the webhook", { skip: control.skip, timeout: 900_000 }, 
     await cluster.close();
   });
 
-  it("gives agents' rights to nobody by a binding of another name", async () => {
+  it("can't grant agent permissions through a binding with another name", async () => {
     const { fullname, validators } = cluster.chart;
     for (const name of [`${fullname}-evil`, `${fullname}-agent`, `${fullname}-agent-x`])
       assert.match(await create(binding(name, [account(validators)])), refused);
@@ -80,7 +80,7 @@ describe("who took over the webhook", { skip: control.skip, timeout: 900_000 }, 
     assert.match(await create({ ...events, roleRef } as RoleBinding), /only service accounts of/);
   });
 
-  it("binds no other role by a right name", async () => {
+  it("can't bind another role under an allowed binding name", async () => {
     const { fullname, validators } = cluster.chart;
     const events = `${fullname}-agent-events`;
     assert.match(await create(binding(events, [account(validators)], validators)), /must bind/);
@@ -120,7 +120,7 @@ describe("who took over the webhook", { skip: control.skip, timeout: 900_000 }, 
     assert.match(await create(secret("another", "Opaque")), refused);
   });
 
-  it("creates no ConfigMap or Lease but those that it is for, and reads no ConfigMap of others", async () => {
+  it("can't create unrelated ConfigMaps or Leases, or read unrelated ConfigMaps", async () => {
     const { peers, validators } = cluster.chart;
     const map = { apiVersion: "v1", kind: "ConfigMap", metadata: { namespace: validators, name: "app" } };
     assert.match(await create(map), refused);

@@ -10,7 +10,7 @@ import { AttackedCluster } from "./AttackedCluster.ts";
 import { outcome } from "./outcome.ts";
 
 const control = await useControlPlane(import.meta.url);
-/** Milliseconds for which the tenant goes on. */
+/** Duration of the tenant's attack, in milliseconds. */
 const span = 15_000;
 
 describe(
@@ -26,7 +26,7 @@ describe(
         ({ event, namespaces = [] }) =>
           events.includes(event) && (namespaces as readonly string[]).includes(namespace),
       ).length;
-    /** Does this dozens of times a second; resolves with how often it was accepted. */
+    /** Repeats `act` dozens of times a second. Resolves with the number of accepted requests. */
     const insist = async (act: () => Promise<unknown>): Promise<number> => {
       const end = performance.now() + span;
       let accepted = 0;
@@ -52,7 +52,7 @@ describe(
       if (!control.skip) await cluster.close();
     });
 
-    it("deletes it again and again: a few times it is back at once, then once in 30 s, and people are told", async () => {
+    it("keeps deleting it: a few repairs are immediate, then one every 30 s, and the conflict is reported", async () => {
       const { validators: namespace } = cluster.chart;
       const before = written(namespace, "provision.created");
       const deletions = await insist(() => tenant.delete({ ...cluster.lists, namespace }, cluster.call));
@@ -81,7 +81,7 @@ describe(
         let count = 0;
         const edits = await insist(async () => {
           count += 1;
-          // Annotations of others are kept: they must not make each repair look like another change.
+          // Repairs keep other clients' annotations. These must not make each repair look like a new change.
           const annotations = { "example.org/count": String(count) };
           const body = { metadata: { annotations }, data: { "peers.txt": `203.0.113.7:${count}\n` } };
           return other.patch({ ...cluster.lists, namespace }, { type: "merge", body }, cluster.call);
@@ -89,7 +89,7 @@ describe(
         const updates = written(namespace, "provision.updated") - before;
         console.log(`${edits} edits, answered by ${updates} updates in ${span / 1000} s`);
         assert.ok(updates <= 8, `${updates} updates`);
-        // A busy server may let each edit come before the repair of the one before it: then it is put right afterwards.
+        // On a busy server, each edit may arrive before the previous edit is repaired. The repair then comes later.
         await eventually("it is right again", 45_000, async () => {
           const [copy, list] = [await cluster.list(namespace), await cluster.list()];
           return copy?.data?.["peers.txt"] === list?.data?.["peers.txt"];
@@ -134,7 +134,7 @@ describe(
         });
       });
 
-      it("in a namespace that is not enabled, is answered no more often", async () => {
+      it("meets the same rate limit in a namespace that is not enabled", async () => {
         const namespace = await control.namespace("elsewhere", { "test-run": control.prefix });
         const eve = await cluster.tenant("trudy", namespace);
         const metadata = {

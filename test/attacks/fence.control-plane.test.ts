@@ -12,7 +12,7 @@ import { secretToken } from "./secretToken.ts";
 
 const control = await useControlPlane(import.meta.url);
 
-/** What a tenant may make tokens of: the account of an injected pod. */
+/** The service account of an injected pod. A tenant can create tokens for it. */
 const account = "default";
 
 describe(
@@ -31,7 +31,7 @@ describe(
       return { data, metadata: { annotations: { ...made.annotations, ...own, ...more }, ...rest } };
     };
 
-    /** What a bearer of agents' rights that is no pod has tried, and what the server said each time. */
+    /** Attacks as a caller that has agent permissions but is not a pod. Returns the outcome of each attempt. */
     async function attack(api: HttpKubeApi): Promise<readonly string[]> {
       const stored = (await cluster.lease())?.spec;
       const highest = { holderIdentity: "a/b/c", leaseTransitions: 2_147_483_647, leaseDurationSeconds: 15 };
@@ -125,7 +125,7 @@ describe(
       await eventuallySays(/names no pod/, () => outcome(cluster.bearer(token).create(event, cluster.call)));
     });
 
-    it("does not keep from both those who may delete them anyway, be they service accounts, nor people", async () => {
+    it("does not block users, or service accounts that may delete the list and the Lease anyway", async () => {
       const { peers } = cluster.chart;
       await control.kubectl(["create", "serviceaccount", "gitops", "-n", peers]);
       const everything = ["--verb=get,list,update,patch,delete", "--resource=configmaps,leases", "-n", peers];

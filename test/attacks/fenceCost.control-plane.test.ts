@@ -9,7 +9,7 @@ import { eventually, patience } from "../lib/runtime/eventually.ts";
 import { AttackedCluster, type Caller } from "./AttackedCluster.ts";
 
 const control = await useControlPlane(import.meta.url);
-/** Of each kind, with the fence and without; `npm run test:fence` has more. */
+/** Writes of each kind, with and without the fence. `npm run test:fence` uses more. */
 const writes = Number(process.env["FENCE_WRITES"] ?? "20");
 const peers = Array.from({ length: 100 }, (_, index) => makePeer(index));
 
@@ -73,7 +73,7 @@ describe("what the fence costs on a real API server", { skip: control.skip, time
     if (!control.skip) await cluster.close();
   });
 
-  it("is little of a renewal and of a publication", async () => {
+  it("is small for a renewal and for a publication", async () => {
     const epoch = await cluster.lead(leader);
     await eventually("the fence sees the leader", patience, () =>
       publish(epoch).then(

@@ -19,7 +19,7 @@ describe("a taken-over validator's pod", { skip: control.skip, timeout: 300_000 
   let honest: Caller;
   let epoch: number;
 
-  /** What an agent with this identity writes, as a merge patch, with some changes to its metadata. */
+  /** The merge patch that an agent with this identity sends, with some changes to its metadata. */
   const document = (
     { identity }: Caller,
     revision: string,
@@ -32,7 +32,7 @@ describe("a taken-over validator's pod", { skip: control.skip, timeout: 300_000 
   };
   const publish = async (caller: Caller, changes: Partial<KubeObject["metadata"]> = {}, more: object = {}) =>
     cluster.patch(caller.api, { ...document(caller, `${epoch}.1`, changes), ...more });
-  /** A patch of the Lease as its holder, which changes this of it. */
+  /** Updates the Lease with this change, as its holder. */
   const renew = async ({ api }: Caller, change: (stored: Lease) => object): Promise<string> => {
     const stored = await cluster.admin.get<Lease>(cluster.leases, cluster.call);
     return outcome(api.update({ ...stored, ...change(stored) }, cluster.call));
@@ -44,7 +44,7 @@ describe("a taken-over validator's pod", { skip: control.skip, timeout: 300_000 
     });
     await eventuallySays(/^accepted$/, () => publish(caller));
   };
-  /** What an older attack may have left; the server takes it from a person. */
+  /** Stores state that an earlier attack may have left. The server accepts it from a human user. */
   const leave = async (list: object | undefined, spec: object | undefined): Promise<void> => {
     const merge = (body: object) => ({ type: "merge", body }) as const;
     if (list) await cluster.admin.patch(cluster.lists, merge(list), cluster.call);
@@ -111,7 +111,7 @@ describe("a taken-over validator's pod", { skip: control.skip, timeout: 300_000 
     return { managedFields: [{ ...entry, time: "2026-01-01T00:00:00Z", fieldsV1 }] };
   };
 
-  it("fills the list with nothing that would leave no room for the next leader's", async () => {
+  it("can't fill the list so that the next leader's write does not fit", async () => {
     assert.match(
       await publish(mallory, inventFields("v1", "f:data", 10_000)),
       /managedFields of the list would have 1\d{6} characters/,
@@ -127,7 +127,7 @@ describe("a taken-over validator's pod", { skip: control.skip, timeout: 300_000 
     assert.match(await bloat(), /managedFields of the lease would have \d{6} characters/);
   });
 
-  it("makes the Lease nobody else's, and creates none", async () => {
+  it("can't assign the Lease to another holder, or create a Lease", async () => {
     await cluster.admin.delete(cluster.leases, cluster.call);
     const { namespace, name } = cluster.leases;
     const spec = {

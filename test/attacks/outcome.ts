@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { ApiError } from "../../lib/kube/ApiError.ts";
 import { eventually, patience } from "../lib/runtime/eventually.ts";
 
-/** `accepted`, or what the server said. */
+/** Returns `accepted` or the server's error message. */
 export async function outcome(work: Promise<unknown>): Promise<string> {
   try {
     await work;
@@ -13,7 +13,7 @@ export async function outcome(work: Promise<unknown>): Promise<string> {
   }
 }
 
-/** The policies act some time after they were made, and see the Lease through a cache of the server. */
+/** Retries, because policies take effect after a delay and read the Lease from a cache in the server. */
 export async function eventuallySays(expected: RegExp, act: () => Promise<string>): Promise<void> {
   let said = "";
   const matches = async (): Promise<boolean> => expected.test((said = await act()));

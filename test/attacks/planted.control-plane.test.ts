@@ -19,7 +19,7 @@ describe("a tenant who plants a list", { skip: control.skip, timeout: 300_000 },
   let honest: Caller;
   let published: string;
 
-  /** To the byte as an agent would write it, with the provisioner's labels, and with one address: the tenant's. */
+  /** A list exactly as an agent would write it, with the provisioner's labels and only the tenant's address. */
   const planted = (namespace: string, revision: string): ConfigMap => {
     const peer = { ...makePeer(1), ip: "203.0.113.7", peerString: "203.0.113.7:11625" };
     const { data = {}, metadata } = makeStored([peer], revision);
@@ -68,7 +68,7 @@ describe("a tenant who plants a list", { skip: control.skip, timeout: 300_000 },
     await cluster.startProvisioner();
     await eventually("the copy", patience, () => cluster.list(cluster.chart.validators));
     const { metadata, ...rest } = planted(elsewhere, "1000.1");
-    // The provisioner deletes what it did not make there, and a finalizer keeps it.
+    // The provisioner deletes a copy that it did not create there, so a finalizer blocks the deletion.
     const kept = { ...rest, metadata: { ...metadata, finalizers: ["example.org/keep"] } };
     assert.equal(await outcome(tenant.create(kept, cluster.call)), "accepted");
     await eventually(

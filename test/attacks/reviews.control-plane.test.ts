@@ -27,7 +27,7 @@ describe(
     let enabled: string;
     let elsewhere: string;
 
-    /** A pod whose annotation is wrong, said to be created there. */
+    /** Forges a review of a pod with an invalid annotation in this namespace. */
     const forge = async (namespace: string, name: string): Promise<number> => {
       const object = {
         metadata: {

@@ -6,7 +6,7 @@ export interface TokenSecret {
   readonly namespace: string;
   readonly secret: string;
   readonly account: string;
-  /** Of the account. */
+  /** The service account's UID. */
   readonly uid: string;
 }
 

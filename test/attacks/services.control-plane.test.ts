@@ -32,7 +32,7 @@ describe("the webhook's right to create Services", { skip: control.skip, timeout
     if (!control.skip) await cluster.close();
   });
 
-  it("is good for the one that agents need, and attracts nobody's traffic", async () => {
+  it("covers the Service that agents need, and can't divert traffic", async () => {
     const stolen = { ports, externalIPs: ["198.51.100.1"] };
     assert.match(await create("stellar-validators", stolen), addressed);
     assert.match(await create("dns", { ports, clusterIP: "None" }), misnamed);

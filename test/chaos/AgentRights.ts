@@ -19,7 +19,7 @@ export type AgentRight = keyof typeof roles;
 
 export const agentRights = Object.keys(roles) as readonly AgentRight[];
 
-/** What the chart lets agents do, taken away and given back. */
+/** Revokes and restores the permissions that the chart grants to agents. */
 export class AgentRights {
   readonly #api: KubeApi;
   readonly #whole = new Map<AgentRight, readonly unknown[]>();
@@ -36,7 +36,7 @@ export class AgentRights {
     await this.#write(right, [], options);
   }
 
-  /** Gives it back, once all who took it have. */
+  /** Restores the permission once every `take` has a matching `give`. */
   async give(right: AgentRight, options: CallOptions): Promise<void> {
     const takers = (this.#takers.get(right) ?? 1) - 1;
     this.#takers.set(right, takers);

@@ -2,12 +2,12 @@ import { ApiError } from "../../lib/kube/ApiError.ts";
 import { systemClock } from "../../lib/runtime/Clock.ts";
 import { type ApiCall, InterceptedApi, type MakeCall } from "../lab/InterceptedApi.ts";
 
-/** Milliseconds between two tries. */
+/** Milliseconds between attempts. */
 const pause = 500;
 
 /**
- * The API for the stand-ins of a cluster's controllers: a call that fails because the server is away is repeated until
- * the caller gives up, as controllers do.
+ * The API client for fake cluster controllers. Like a real controller, it retries a call while the server is
+ * unavailable, until the caller aborts.
  */
 export class PatientApi extends InterceptedApi {
   protected async pass<T>({ object, options }: ApiCall, make: MakeCall<T>): Promise<T> {
@@ -17,7 +17,7 @@ export class PatientApi extends InterceptedApi {
       } catch (error) {
         options.signal.throwIfAborted();
         if (!(error instanceof ApiError)) throw error;
-        // An object that exists after a failed try is taken for the one that was created.
+        // If the object exists after a failed attempt, assume that the attempt created it.
         if (object && tries > 1 && error.reason === "AlreadyExists") {
           const { apiVersion, kind, metadata } = object;
           const { namespace, name = "" } = metadata;

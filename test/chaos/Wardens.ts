@@ -5,12 +5,12 @@ import { eventually } from "../lib/runtime/eventually.ts";
 import type { SeededRandom } from "../simulation/SeededRandom.ts";
 import type { ChaosCluster } from "./ChaosCluster.ts";
 
-/** Milliseconds until what has ended is started again. */
+/** Delay before a process is restarted, in milliseconds. */
 const pauses = [500, 4_000] as const;
-/** Exits that were asked for: SIGTERM ends a program with 0. */
+/** Expected exits. A program exits with 0 on SIGTERM. */
 const asked = new Set(["SIGKILL", "0"]);
 
-/** Starts again what has ended, as a cluster does, and notes what ended unasked. */
+/** Restarts processes that exit, as a cluster does, and records unexpected exits. */
 export class Wardens {
   readonly crashes: string[] = [];
   readonly #cluster: ChaosCluster;
@@ -27,7 +27,7 @@ export class Wardens {
       void this.#later(() => cluster.control.servers.command({ name, action: "start" }));
   }
 
-  /** Looks after agents and webhook replicas until the signal aborts. */
+  /** Supervises agents and webhook replicas until the signal aborts. */
   async run(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       for (const agent of this.#cluster.agents()) this.#look(agent);
@@ -45,7 +45,7 @@ export class Wardens {
     await this.#later(() => this.#restart(agent, circumstances));
   }
 
-  /** Sends SIGTERM: a running program ends with 0, one that is still loading by the signal itself. */
+  /** Sends SIGTERM. A running program exits with 0; the signal kills a program that is still loading. */
   end({ process }: RunningAgent): void {
     this.#ending.add(process);
     process.kill("SIGTERM");
@@ -61,7 +61,7 @@ export class Wardens {
     await this.#later(() => this.#cluster.startWebhook(name));
   }
 
-  /** Resumes a validator once its pod would get an agent: a pod that starts without one stays without. */
+  /** Resumes a validator once injection works, because a pod that starts without an agent never gets one. */
   async resume(name: string): Promise<void> {
     const injects = (): Promise<boolean> => this.#cluster.injects();
     const resuming = eventually(`pods are injected, for ${name} to come back`, 90_000, injects)

@@ -2,35 +2,32 @@ import { readFile } from "node:fs/promises";
 import { names } from "../../lib/contract/names.ts";
 import type { KubeObject } from "../../lib/kube/KubeObject.ts";
 
-/** What the judgement goes by, of an object of any kind. */
+/** The fields that the checks read, for any kind of object. */
 interface AuditedObject extends KubeObject {
   readonly data?: Readonly<Record<string, string>>;
   readonly spec?: { readonly suspended?: boolean };
 }
 
-/** A write that the API server says took place. */
+/** A successful write in the audit log. */
 export interface AuditedWrite {
   readonly verb: string;
   /** `configmaps`, `leases` or `stellarnodes`. */
   readonly resource: string;
   readonly namespace: string;
-  /** UID of the pod whose token it was, if it was a pod's. */
+  /** UID of the pod that the token was bound to, if any. */
   readonly pod: string | undefined;
   readonly user: string;
-  /** Milliseconds since 1970, when it was asked for. */
+  /** Time of the request, in milliseconds since 1970. */
   readonly at: number;
-  /** The same, when it was answered. */
+  /** Time of the response, in milliseconds since 1970. */
   readonly answered: number;
-  /** What was stored; undefined where it was deleted. */
+  /** The stored object; undefined for a deletion. */
   readonly object: AuditedObject | undefined;
 }
 
 const audited = ["stellar-peers"];
 
-/**
- * What the API server notes for the judgement: each write of the list, its copies, the Lease and StellarNodes, with its
- * outcome.
- */
+/** Logs each write of the list, its copies, the Lease and StellarNodes, with its outcome. */
 export const auditPolicy = {
   apiVersion: "audit.k8s.io/v1",
   kind: "Policy",
@@ -50,7 +47,7 @@ export const auditPolicy = {
   ],
 } as const;
 
-/** What list, copies and Lease are called. */
+/** The name of the list, its copies and the Lease. */
 const shared = names.configMap;
 
 interface AuditEvent {
@@ -78,10 +75,7 @@ function parseEvent(line: string): AuditEvent | undefined {
   }
 }
 
-/**
- * The writes of the list, its copies, the Lease and StellarNodes that took place, in the order in which they did
- * (etcd's).
- */
+/** Returns the successful writes of the list, its copies, the Lease and StellarNodes, in etcd's order. */
 export async function readAuditLog(path: string): Promise<readonly AuditedWrite[]> {
   const events = (await readFile(path, "utf8"))
     .split("\n")

@@ -7,7 +7,7 @@ import type { RunningControlPlane } from "../control-plane/startControlPlane.ts"
 import { chaosFaults } from "./chaosFaults.ts";
 import { runChaos } from "./runChaos.ts";
 
-/** Those of this run, else those that there are; where there are none, why. */
+/** Returns this run's binaries, any other available binaries, or the reason why there are none. */
 async function binariesOfRun(): Promise<{ readonly binaries: string } | { readonly missing: string }> {
   const reason = process.env[controlPlaneEnvironment.missing];
   if (reason) return { missing: reason };

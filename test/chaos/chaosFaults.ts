@@ -11,13 +11,13 @@ import { agentRights } from "./AgentRights.ts";
 import type { ChaosCluster } from "./ChaosCluster.ts";
 import type { Wardens } from "./Wardens.ts";
 
-/** A fault of a cluster, and how it ends if it lasts. */
+/** A cluster fault. Lasting faults have an `end`. */
 export interface ChaosFault {
   readonly kind: string;
   readonly what: string;
   readonly begin: () => void | Promise<void>;
   readonly end?: () => void | Promise<void>;
-  /** Milliseconds that it lasts at most; 8,000 unless told otherwise. */
+  /** Maximum duration in milliseconds. Defaults to 8,000. */
   readonly longest?: number;
 }
 
@@ -103,7 +103,7 @@ function server({ cluster }: Scene, name: string): readonly [ChaosFault, ChaosFa
   ];
 }
 
-/** A CA with seconds left to live takes the place of the webhook's own. */
+/** Replaces the webhook's CA with a CA that has at most seconds left. */
 async function expireAuthority({ cluster, random }: Scene): Promise<void> {
   const reference = { namespace: names.namespace, name: "stellar-peer-discovery-ca" };
   const stored = await cluster.api.get<Secret>({ apiVersion: "v1", kind: "Secret", ...reference }, cluster);
@@ -112,7 +112,7 @@ async function expireAuthority({ cluster, random }: Scene): Promise<void> {
   await cluster.api.update(expiring, cluster).catch(() => undefined);
 }
 
-/** All faults of a cluster, each with its share. */
+/** All cluster faults, with their weights. */
 export const chaosFaults: readonly (readonly [number, Draw])[] = [
   [2, (scene) => server(scene, "kube-apiserver")[0]],
   [2, (scene) => server(scene, "kube-apiserver")[1]],
@@ -203,7 +203,7 @@ export const chaosFaults: readonly (readonly [number, Draw])[] = [
     1,
     ({ cluster }) => {
       const body = { data: { "peers.json": "[]\n" } };
-      // With the Lease gone, the policies refuse everybody.
+      // While the Lease is missing, the policies deny every write.
       const begin = async () =>
         void (await cluster.api
           .patch(peersObjects.configMap, { type: "merge", body }, cluster)

@@ -22,7 +22,7 @@ interface Status {
   };
 }
 
-/** What is not as it should be once all is well again, a sentence each. */
+/** Returns a sentence for each problem that remains after the faults end. */
 export async function findLosses(cluster: ChaosCluster): Promise<readonly string[]> {
   const read = (namespace: string): Promise<ConfigMap> =>
     cluster.api.get<ConfigMap>(
@@ -67,7 +67,7 @@ function troubles({ apply, discovery, publish }: Status, hash: string): readonly
   return facts.filter(([well]) => !well).map(([, what]) => what);
 }
 
-/** What the fake Cores have to complain of, a sentence each. */
+/** Returns a sentence for each problem with the requests that the fake Cores received. */
 export function judgeCores({ cores }: ChaosCluster): readonly string[] {
   const addresses = new Set([...cores.values()].map(({ model }) => model.address));
   return [...cores].flatMap(([pod, { model }]) =>

@@ -24,7 +24,7 @@ describe("when validators were there", () => {
     ]);
   });
 
-  it("goes by what was stored, whatever was stored once more", () => {
+  it("follows the stored state and ignores repeated writes", () => {
     const writes = [
       stored(false, 1),
       stored(false, 5),
@@ -50,7 +50,7 @@ describe("when validators were there", () => {
     ]);
   });
 
-  it("is not cut short by an ask that was answered before it began", () => {
+  it("is not cut short by a request that completed before it began", () => {
     const asks = [{ name: "alpha", suspended: true, at: 9 }];
     const writes = [stored(false, 1), stored(true, 10), stored(false, 20), stored(true, 30)];
     assert.deepEqual(findPresences(writes, asks).at(-1), {

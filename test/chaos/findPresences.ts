@@ -1,19 +1,19 @@
 import type { AuditedWrite } from "./auditLog.ts";
 
-/** When something took place, in milliseconds since 1970, as far as is known: no sooner, and no later. */
+/** Known bounds on the time of an event, in milliseconds since 1970. */
 interface Moment {
   readonly earliest: number;
   readonly latest: number;
 }
 
-/** While a validator was there; `to` is infinite while it is. */
+/** A period in which a validator was present. `to` is infinite if it still is. */
 export interface Presence {
   readonly name: string;
   readonly from: Moment;
   readonly to: Moment;
 }
 
-/** That a validator be suspended or not was asked for; whether and when that took place, the audit log says. */
+/** A request to suspend or resume a validator. The audit log shows whether and when it took effect. */
 export interface SuspensionAsk {
   readonly name: string;
   readonly suspended: boolean;
@@ -24,9 +24,9 @@ export interface SuspensionAsk {
 const never: Moment = { earliest: Infinity, latest: Infinity };
 
 /**
- * When each validator was there, by what was stored, in that order: calls that cross may be answered in another one.
- * The line of a write is lost with a server that is killed, and the next try, which changes nothing more, has one; so a
- * change may have taken place since it was first asked for after the one before.
+ * Returns the periods in which each validator was present. Uses storage order, because concurrent calls may return in a
+ * different order. A killed server can lose a write's audit line, and then only the no-op retry is logged. So a change
+ * may date back to the first request for it after the previous change.
  */
 export function findPresences(
   writes: readonly AuditedWrite[],

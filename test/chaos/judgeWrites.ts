@@ -6,12 +6,13 @@ import { compareRevisions, formatRevision, type Revision } from "../../lib/contr
 import type { AuditedWrite } from "./auditLog.ts";
 import type { Presence } from "./findPresences.ts";
 
-/** Milliseconds by which a picture may be behind when it is published, and what a request takes on top. */
+/** Maximum staleness of a published picture plus request latency, in milliseconds. */
 const staleness = 80_000;
 
 /**
- * What is wrong with these writes, a sentence each: in an epoch one pod writes, revisions only grow, nothing is left
- * out that was there all the time, nothing is listed that was long gone, keys go together, copies are copies.
+ * Returns a sentence for each violation of these rules: each epoch has one writer, revisions only increase, no
+ * continuously present validator is omitted, no long-gone validator is listed, keys are consistent, and copies match
+ * the list.
  */
 export function judgeWrites(
   writes: readonly AuditedWrite[],
@@ -22,7 +23,7 @@ export function judgeWrites(
   const contents = new Set(originals.map(({ object }) => JSON.stringify(sorted(object?.data))));
   const copies = lists.filter(({ namespace }) => namespace !== names.namespace);
   return [
-    // Agents' tokens are bound to their pods; the provisioner's is not, nor is a person's.
+    // Agents' tokens are bound to their pods. The provisioner's and users' tokens are not.
     ...judgeRevisions(originals.filter(({ pod }) => pod !== undefined)),
     ...originals.flatMap((write) => judgeContent(write, presences)),
     ...copies

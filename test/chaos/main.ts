@@ -2,9 +2,7 @@ import { parseArgs } from "node:util";
 import { lineProgress, prepareBinaries } from "../control-plane/binaries.ts";
 import { runChaos } from "./runChaos.ts";
 
-/**
- * `npm run test:chaos`: the real etcd and kube-apiserver, webhook and agents as processes, and all that goes wrong.
- */
+/** `npm run test:chaos`: injects faults into real etcd, kube-apiserver, webhook and agent processes. */
 
 const help = `npm run test:chaos -- [OPTIONS]
 

@@ -17,23 +17,23 @@ export interface ChaosOptions {
   readonly binaries: string;
   readonly faults: number;
   readonly seed: number;
-  /** Each kind once, in the place of drawing them by how often they come. */
+  /** Runs each kind of fault once, instead of drawing faults by weight. */
   readonly eachOnce?: boolean;
-  /** What the pauses between faults are multiplied with. */
+  /** Multiplier for the pauses between faults. */
   readonly pace?: number;
   readonly say: (line: string) => void;
 }
 
 export interface ChaosOutcome {
   readonly kinds: ReadonlyMap<string, number>;
-  /** Writes of the list and of copies that were judged. */
+  /** Number of checked writes of the list and its copies. */
   readonly writes: number;
-  /** Milliseconds from the last fault until all was well; undefined when it never was. */
+  /** Milliseconds from the last fault to recovery; undefined if the cluster never recovered. */
   readonly recovery: number | undefined;
   readonly violations: readonly string[];
 }
 
-/** Milliseconds between two faults, for which one lasts, and within which all must be well in the end. */
+/** In milliseconds: the pause between faults, a fault's duration, and the time allowed for recovery. */
 const pauses = [800, 3_200] as const;
 
 const shortest = 500;
@@ -44,7 +44,7 @@ const recovery = 60_000;
 
 const lookPause = 300;
 
-/** Runs faults on a real cluster, and reports what did not hold. */
+/** Injects faults into a real cluster and reports violations. */
 export async function runChaos(options: ChaosOptions): Promise<ChaosOutcome> {
   const directory = await mkdtemp(join(tmpdir(), "chaos-"));
   const cluster = await ChaosCluster.begin(options.binaries, directory);

@@ -7,14 +7,14 @@ const chart = fileURLToPath(new URL("../../charts/stellar-peer-discovery", impor
 const rbac = "rbac.authorization.k8s.io";
 
 /**
- * The chart on a real API server under names of this test file, with agents' rights bound to service accounts as the
- * provisioner does.
+ * The chart, installed on a real API server under names unique to this test file. Binds the agents' roles to service
+ * accounts as the provisioner does.
  */
 export class InstalledChart {
   readonly fullname: string;
-  /** Of the release: where the list is. */
+  /** The release's namespace, which holds the list. */
   readonly peers: string;
-  /** Of the agents. */
+  /** The agents' namespace. */
   readonly validators: string;
   readonly #control: ControlPlane;
   readonly #api: HttpKubeApi;
@@ -36,7 +36,7 @@ export class InstalledChart {
     this.#api = api;
   }
 
-  /** `values`: more for `--set`. */
+  /** `values`: extra arguments for `--set`. */
   static async install(
     control: ControlPlane,
     api: HttpKubeApi,
@@ -65,7 +65,7 @@ export class InstalledChart {
     await this.#control.kubectl(["delete", "clusterrolebinding", "--ignore-not-found", ...names]);
   }
 
-  /** One more namespace with agents; resolves with its name. */
+  /** Creates another namespace for agents and returns its name. */
   async enableNamespace(name: string): Promise<string> {
     const labels = { "test-run": this.fullname, "peer-discovery.stellar.org/injection": "enabled" };
     const namespace = await this.#control.namespace(name, labels);
@@ -73,7 +73,6 @@ export class InstalledChart {
     return namespace;
   }
 
-  /** Goes on with the roles of the release, by name. */
   async #install(): Promise<void> {
     const values = [
       "fencing.enabled=true",

@@ -1,7 +1,7 @@
 import { callServer } from "../control-plane/callServer.ts";
 import type { ControlPlane } from "../control-plane/useControlPlane.ts";
 
-/** What is asked for, as the authorizer knows it. */
+/** A request's attributes, as the authorizer sees them. */
 export interface Access {
   readonly verb: string;
   readonly group: string;
@@ -18,12 +18,10 @@ interface Rule {
   readonly resourceNames?: readonly string[];
 }
 
-/** Has no role of anybody here, so that only rights everywhere count in it. */
+/** A namespace where no tested account has a role, so only cluster-wide rights apply. */
 const plain = "kube-node-lease";
 
-/**
- * Those of the accesses that the API server grants to the bearer of this token, by its own list of that one's rights.
- */
+/** Returns the accesses that the API server grants to this token, according to a SelfSubjectRulesReview. */
 export async function allowedAccess(
   server: Pick<ControlPlane, "url" | "ca">,
   token: string,
@@ -56,7 +54,7 @@ async function readRules(
   return answer.status.resourceRules;
 }
 
-/** As RBAC decides (Kubernetes 1.37, pkg/apis/rbac/v1/evaluation_helpers.go). */
+/** Matches a rule as RBAC does (Kubernetes 1.37, pkg/apis/rbac/v1/evaluation_helpers.go). */
 function grants(rule: Rule, { verb, group, resource, name }: Access): boolean {
   const has = (values: readonly string[], ...wanted: readonly string[]): boolean =>
     values.includes("*") || wanted.some((value) => values.includes(value));

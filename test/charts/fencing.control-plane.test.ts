@@ -10,7 +10,7 @@ import { eventuallySays, outcome } from "../attacks/outcome.ts";
 import { useControlPlane } from "../control-plane/useControlPlane.ts";
 import { InstalledChart } from "./InstalledChart.ts";
 
-// Alone: what a reinstallation meets depends on what other policies the server has.
+// Needs its own server: the result of a reinstallation depends on the server's other policies.
 const control = await useControlPlane(import.meta.url, { alone: "fresh" });
 
 interface Caller {
@@ -59,7 +59,7 @@ describe("the fence around list and Lease", { skip: control.skip, timeout: 240_0
     const spec = { holderIdentity: identity, leaseTransitions, leaseDurationSeconds: 15 };
     assert.equal(await claim(admin, spec), "accepted");
   };
-  /** About the pod of this identity. */
+  /** An Event about the pod with this identity. */
   const event = (name: string, identity: string): KubeObject => {
     const [namespace = "", pod = "", uid = ""] = identity.split("/");
     const fields = {
@@ -97,7 +97,7 @@ describe("the fence around list and Lease", { skip: control.skip, timeout: 240_0
       spec: { leaseTransitions: 4 },
     };
     await admin.create(free, call);
-    // A policy acts some time after it was created.
+    // A new policy takes a moment to take effect.
     await eventuallySays(/held by nobody/, () => publish(first, "4"));
     await eventuallySays(/leaseTransitions must become/, () =>
       claim(first.api, { holderIdentity: first.identity, leaseTransitions: 9, leaseDurationSeconds: 15 }),
@@ -169,7 +169,7 @@ describe("the fence around list and Lease", { skip: control.skip, timeout: 240_0
     await eventuallySays(/epoch 12 is behind the stored 13/, () => publish(first, "12"));
   });
 
-  it("lets in no key that is none of a peer list's", async () => {
+  it("rejects keys that are not part of a peer list", async () => {
     await hold(first, 15);
     const data = {
       revision: "15.1",
@@ -252,7 +252,7 @@ describe("the fence around list and Lease", { skip: control.skip, timeout: 240_0
     const subject = `--serviceaccount=${chart.validators}:default`;
     await control.kubectl(["create", "rolebinding", "writer", "--role=writer", subject, "-n", chart.peers]);
     await chart.reinstall(async () => {
-      // With the policies, the server gives up what it watched for them.
+      // Once the policies are deleted, the server stops its watches for them.
       await eventuallySays(/^accepted$/, () => publish(second, "40"));
     });
     await hold(second, 41);

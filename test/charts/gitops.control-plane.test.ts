@@ -15,7 +15,7 @@ describe("the chart, kept up to date by", { skip: control.skip, timeout: 240_000
   let namespace = "";
   let manifest = "";
 
-  /** As the webhook does, under its own field manager. */
+  /** Sets the caBundle as the webhook does, under its own field manager. */
   const trust = async (): Promise<void> => {
     const configuration = {
       apiVersion: "admissionregistration.k8s.io/v1",
@@ -38,7 +38,7 @@ describe("the chart, kept up to date by", { skip: control.skip, timeout: 240_000
     if (control.skip) return;
     namespace = await control.namespace("gitops");
     const { text } = await renderChart(control, { release, namespace, values });
-    // Helm makes hooks when their time comes.
+    // Helm creates hooks only when it runs them.
     manifest = text
       .split(/^---$/m)
       .filter((document) => !document.includes("helm.sh/hook: test"))

@@ -39,7 +39,7 @@ describe("the chart, installed on a real API server", { skip: control.skip, time
     assert.ok((await owned()).length >= 14, (await owned()).join(" "));
   });
 
-  it("is well to `helm test` once the webhook says that it can be called, and not before", async () => {
+  it("passes `helm test` only once the webhook reports that it can be called", async () => {
     const { objects } = await renderChart(control, { release, namespace, values });
     const pod = objects.find(({ metadata }) => metadata.annotations?.["helm.sh/hook"] === "test");
     const { containers } = (pod as unknown as { spec: { containers: [{ command: string[] }] } }).spec;
@@ -121,7 +121,7 @@ describe("the chart, installed on a real API server", { skip: control.skip, time
 
   for (const reuse of ["--reuse-values", "--reset-then-reuse-values"])
     it(`takes an older release's values with ${reuse}, and its own defaults for what they lack`, async () => {
-      // With --reuse-values, an older default counts as chosen.
+      // With --reuse-values, an older default counts as set by the user.
       const chosen = ["global.imageRegistry=registry.example", "networkPolicy.enabled=true"];
       const changes = chosen.flatMap((value) => ["--set", value]);
       await control.helm(["upgrade", release, chart, "-n", namespace, reuse, ...changes]);
@@ -132,7 +132,7 @@ describe("the chart, installed on a real API server", { skip: control.skip, time
     });
 });
 
-/** Helm makes hooks when their time comes. */
+/** Helm creates hooks only when it runs them. */
 function withoutTests(text: string): string {
   return text
     .split(/^---$/m)

@@ -11,10 +11,10 @@ import { RealPlane } from "../lab/stage/planes.ts";
 import { WebhookReplica } from "../lab/stage/WebhookReplica.ts";
 import { eventually, patience } from "../lib/runtime/eventually.ts";
 
-/** Alone: other tests' kinds come and go while all are listed. */
+/** Needs its own server: other tests would add and remove kinds while this test lists them all. */
 const control = await useControlPlane(import.meta.url, { alone: true });
 const folder = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
-/** Kubernetes's own and Helm's record, and what comes and goes by itself. */
+/** Objects to ignore: Kubernetes's own, Helm's record, and transient objects. */
 const passing =
   /^(Namespace |Event |ConfigMap \S+\/kube-root-ca\.crt$|ServiceAccount VALIDATORS\/default$|ServiceAccount SYSTEM\/default$)/;
 
@@ -29,7 +29,7 @@ describe("all objects of the cluster, before and after", { skip: control.skip, t
   const tokens = (name: string): string =>
     name.replaceAll(system, "SYSTEM").replaceAll(validators, "VALIDATORS").replaceAll(fullname, "FULLNAME");
 
-  /** Of every kind that the server lists, in this test's namespaces and, under its names, outside of them. */
+  /** Lists objects of every kind: those in this test's namespaces, and those elsewhere that have its names. */
   async function everything(): Promise<readonly string[]> {
     const kinds = (await control.kubectl(["api-resources", "--verbs=list", "-o", "name"])).trim().split("\n");
     const found: string[] = [];
@@ -66,7 +66,7 @@ describe("all objects of the cluster, before and after", { skip: control.skip, t
     const chart = folder("../../charts/stellar-peer-discovery");
     await control.helm(["install", fullname, chart, "-n", system, "--set", values]);
   };
-  /** Of the provisioner's making, where the README says so. */
+  /** The objects that remain after an uninstall, according to the README. */
   const kept = [
     "ConfigMap SYSTEM/stellar-peers",
     "Lease SYSTEM/stellar-peers",
@@ -126,7 +126,7 @@ describe("all objects of the cluster, before and after", { skip: control.skip, t
     assert.deepEqual(await everything(), [...kept, ...provisioned, "Pod VALIDATORS/v0"].toSorted());
   });
 
-  it("one whose namespaces lost their label before leaves what the README names alone, and its commands remove that", async () => {
+  it("with namespaces unlabeled first, only the objects in the README remain, and its commands remove them", async () => {
     await install();
     await start();
     await control.kubectl(["label", "namespace", validators, `${labels.injection}-`]);

@@ -96,7 +96,7 @@ describe("on AKS, the chart", { skip: control.skip, timeout: 240_000 }, () => {
     assert.equal(await enforce(release), "nothing to add");
   });
 
-  it("would meet it as the selector's other owner without its expressions", async () => {
+  it("would conflict with the enforcer over the selector without its expressions", async () => {
     const path = "/webhooks/0/namespaceSelector/matchExpressions";
     const patch = JSON.stringify([{ op: "remove", path }]);
     await control.kubectl(["patch", "mutatingwebhookconfiguration", release, "--type=json", "-p", patch]);
@@ -111,7 +111,7 @@ describe("on OpenShift, the chart's pods", { skip: control.skip, timeout: 240_00
   const policy = `${control.prefix}-restricted-v2`;
   let namespace = "";
 
-  /** What the SecurityContextConstraint `restricted-v2` refuses of users and groups, as a policy. */
+  /** A policy with the user and group restrictions of the SecurityContextConstraint `restricted-v2`. */
   const constraint = [
     {
       apiVersion: "admissionregistration.k8s.io/v1",
@@ -212,7 +212,7 @@ describe("on nodes' own network", { skip: control.skip }, () => {
     const [named, unnamed] = spec.podMetricsEndpoints;
     assert.equal(named?.port, "agent-http");
     assert.equal(unnamed?.port, undefined);
-    /** As Prometheus shows a container without ports (discovery/kubernetes, pod.go): by the pod's address alone. */
+    /** Prometheus gives a container without ports only the pod's address (discovery/kubernetes, pod.go). */
     const addressOf = (ip: string, more: Readonly<Record<string, string>> = {}): string | undefined =>
       relabel(
         {

@@ -26,12 +26,12 @@ describe("every pod of the chart", { skip: control.skip }, () => {
           apiVersion: "v1",
           kind: "Pod",
           metadata: { name: kind.toLowerCase(), namespace },
-          // The account is the release's, which is elsewhere.
+          // The release's service account is in another namespace.
           spec: { ...(spec.template?.spec ?? spec), serviceAccountName: "default" },
         }));
       assert.deepEqual(
         pods.map(({ metadata }) => metadata.name),
-        // `helm test` asks the webhook, which is not there where a policy injects.
+        // `helm test` calls the webhook, which does not exist when a policy injects.
         values.includes("injection=policy") ? ["deployment"] : ["deployment", "pod"],
         name,
       );

@@ -33,7 +33,7 @@ describe(
     };
     const start = async (namespace: string): Promise<void> => {
       const program = folder("../../dist/webhook.js");
-      // The pod that the process stands for: nothing else makes one here.
+      // Create the pod that the process represents: no controller runs here.
       const metadata = { namespace, name: `${fullname}-0`, labels: { [labels.webhook]: "true" } };
       const pod = {
         apiVersion: "v1",
@@ -51,7 +51,7 @@ describe(
       const pod = { apiVersion: "v1", kind: "Pod", namespace, name: `${fullname}-0` };
       await plane.api.delete(pod, { ...call, gracePeriodSeconds: 0 }).catch(() => undefined);
     };
-    /** Whose they are: of the copy of the list, and of the rights that bear the namespace's name. */
+    /** The owners of the list's copy and of the rights that are named after the namespace. */
     const owners = async (): Promise<readonly string[]> => {
       const label = labels.provisionedFor.replaceAll(".", "\\.");
       const of = async (...what: readonly string[]): Promise<string> =>

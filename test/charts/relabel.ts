@@ -1,4 +1,4 @@
-/** A relabeling as the Prometheus operator has it; those of its actions that the chart uses. */
+/** A relabeling rule of the Prometheus operator, limited to the actions that the chart uses. */
 export interface Relabeling {
   readonly sourceLabels?: readonly string[];
   readonly action?: string;
@@ -8,8 +8,8 @@ export interface Relabeling {
 }
 
 /**
- * The labels of a target or sample after relabeling, undefined where it is dropped: by Prometheus's own rules
- * (model/relabel, relabel.go): the separator is `;`, the expression is anchored, and an absent label is an empty text.
+ * Returns the labels of a target or sample after relabeling, or undefined if it is dropped. Follows Prometheus
+ * (model/relabel, relabel.go): the separator is `;`, the regex is anchored, and a missing label is an empty string.
  */
 export function relabel(
   target: Readonly<Record<string, string>>,

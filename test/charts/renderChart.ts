@@ -14,13 +14,11 @@ export interface Rendering {
   /** `path=value`, as `--set` takes it. */
   readonly values?: readonly string[];
   readonly kubeVersion?: string;
-  /** Of groups that the server is said to have, such as `security.openshift.io/v1`. */
+  /** API versions that Helm should assume the server has, such as `security.openshift.io/v1`. */
   readonly apiVersions?: readonly string[];
 }
 
-/**
- * The chart as `helm template` prints it, and its objects, parsed when they are read. Rejects with helm's complaint.
- */
+/** Returns the output of `helm template` and its objects, parsed lazily. Rejects with helm's error message. */
 export async function renderChart(
   { helm }: Pick<ControlPlane, "helm">,
   {
@@ -59,8 +57,8 @@ ${Array.from({ length: count }, (_, index) => `  - { name: stellar-peer-discover
 `;
 
 /**
- * What the chart's schema says against each of these assignments (`path=value`, as `--set` or `--set-json` takes them):
- * one run of helm for all, with a chart that holds this one once for each. Empty where it has no objection.
+ * Returns the chart's schema errors for each assignment (`path=value`, as for `--set` or `--set-json`); empty for a
+ * valid assignment. Runs helm once, on a parent chart with one copy of this chart per assignment.
  */
 export async function readSchemaComplaints(
   { helm }: Pick<ControlPlane, "helm">,

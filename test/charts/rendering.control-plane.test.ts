@@ -40,15 +40,15 @@ interface Rule {
 const unknownHere = ["monitoring.coreos.com/", "cert-manager.io/"];
 
 /**
- * Has the server check each object as it would when it is created, in a namespace of this test. What several renderings
- * have in common is checked once.
+ * Validates each object with a server-side dry run in this test's namespace. Objects that several renderings share are
+ * checked once.
  */
 async function dryRun(objects: readonly KubeObject[]): Promise<void> {
   const checked = objects
     .filter(({ apiVersion }) => !unknownHere.some((group) => apiVersion.startsWith(group)))
     .map(({ metadata, ...object }) => ({
       ...object,
-      // Under names of this test: another one may have installed the chart.
+      // Use this test's prefix: another test may have installed the chart.
       metadata: {
         ...metadata,
         ...(metadata.namespace === undefined
@@ -240,7 +240,7 @@ describe("the chart renders", { skip: control.skip }, () => {
         both.objects.some((object) => object.kind === kind),
         kind,
       );
-    // People who look may still read webhook configurations.
+    // Viewers may still read webhook configurations.
     const roles = objects.filter(({ metadata }) => !metadata.name?.endsWith("-viewer"));
     const rules = roles.flatMap((object) => (object as { readonly rules?: readonly Rule[] }).rules ?? []);
     const resources = new Set(rules.flatMap(({ resources: named = [] }) => named));
@@ -253,7 +253,7 @@ describe("the chart renders", { skip: control.skip }, () => {
 
   it("no name that is too long, whatever the release is called", async () => {
     const { objects } = await renderChart(control, { release: "a".repeat(53), namespace: "b".repeat(63) });
-    // Of policies a name may have 253 characters; those that stay have release and namespace in them.
+    // Policy names may have 253 characters; those that outlive the release include its name and namespace.
     const longest = (name: string): number => (/^stellar-peers-\w+-watch\./.test(name) ? 253 : 63);
     for (const {
       kind,
@@ -350,7 +350,7 @@ describe("the chart refuses", { skip: control.skip }, () => {
 
   for (const [index, [value, complaint]] of cases.entries())
     it(`${value}, naming it`, async () => {
-      // What the schema takes is refused by a template.
+      // If the schema accepts the value, a template must reject it.
       if (bySchema[index]) assert.match(bySchema[index], complaint);
       else await assert.rejects(renderChart(control, { values: [value] }), complaint);
     });
@@ -373,7 +373,7 @@ describe("each value of the chart", { skip: control.skip }, () => {
 
   it("that nobody knows is refused by its name, wherever it stands", async () => {
     const groups = new Set((await read()).map(({ path }) => path.split(".").slice(0, -1).join(".")));
-    /** Names there are Kubernetes's or the user's own. */
+    /** Kubernetes or the user defines the keys in these groups. */
     const open = new Set(["resources.requests", "resources.limits", "monitoring.dashboard.labels", "global"]);
     const closed = [...groups].filter((group) => !open.has(group));
     const unknown = closed.map((group) => `${group === "" ? "" : `${group}.`}unheardOf="text"`);

@@ -12,7 +12,7 @@ import { InstalledChart } from "./InstalledChart.ts";
 const control = await useControlPlane(import.meta.url);
 
 const verbs = ["get", "list", "watch", "create", "update", "patch", "delete", "deletecollection"];
-/** Verbs of the authorizer alone, where they count. */
+/** Verbs that only the authorizer knows, with the resources they apply to. */
 const special: readonly Access[] = [
   ...["bind", "escalate"].flatMap((verb) =>
     ["clusterroles", "roles"].map((resource) => ({ verb, group: "rbac.authorization.k8s.io", resource })),
@@ -78,7 +78,7 @@ describe("the rights of", { skip: control.skip, timeout: 240_000 }, () => {
     );
   }
 
-  /** As lines: for each resource and place, names and verbs; a right on all names stands for those on each. */
+  /** Lists names and verbs by resource and scope. A right on all names subsumes rights on single names. */
   function describeRights(allowed: readonly Access[]): string {
     const rows = new Map<string, { unlimited: Set<string>; byName: Map<string, Set<string>> }>();
     for (const { verb, group, resource, namespace, name } of allowed) {

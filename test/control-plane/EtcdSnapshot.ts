@@ -13,8 +13,8 @@ export class EtcdSnapshot {
   }
 
   /**
-   * Puts everything back as it was, past finalizers and admission. The API server learns of it by its watches, shortly
-   * afterwards. Leases stay as they are: the server renews its own.
+   * Restores the snapshot, bypassing finalizers and admission. The API server's watches see the change shortly
+   * afterward. Skips Leases, because the server renews its own.
    */
   async restore(): Promise<void> {
     const keys = [...this.#values.keys()];
@@ -28,7 +28,7 @@ export class EtcdSnapshot {
     await this.#write(changed.map(([key, value]) => ({ request_put: { key, value } })));
   }
 
-  /** In transactions of the size that etcd takes. */
+  /** Splits the operations into transactions small enough for etcd. */
   async #write(operations: readonly object[]): Promise<void> {
     for (let from = 0; from < operations.length; from += 100)
       await ask(this.#url, "txn", { success: operations.slice(from, from + 100) });

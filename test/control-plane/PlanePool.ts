@@ -17,21 +17,21 @@ interface Plane extends StartedControlPlane {
 }
 
 /**
- * Control planes for test files that need one alone: each file finds an empty one, and none is started while another is
- * free. A file holds its own as long as its connection to the pool's socket lasts.
+ * Control planes for test files that need exclusive use. Each file gets an empty control plane and holds it while
+ * connected to the pool's socket. The pool starts another only when none is free.
  */
 export class PlanePool {
   readonly #binaries: string;
   readonly #server = createServer((socket) => void this.#lend(socket));
   readonly #started: Promise<Plane>[] = [];
-  /** As the last file left them: they are emptied for the next one. */
+  /** These still hold the last file's objects; they are emptied before reuse. */
   readonly #free: Plane[] = [];
 
   private constructor(binaries: string) {
     this.#binaries = binaries;
   }
 
-  /** `path` is that of the socket. */
+  /** `path` is the socket's path. */
   static async open(binaries: string, path: string): Promise<PlanePool> {
     const pool = new PlanePool(binaries);
     pool.#server.listen(path);
@@ -55,7 +55,7 @@ export class PlanePool {
       await closed;
       this.#free.push(plane);
     } catch {
-      // The file that asked reports that it got none.
+      // The requesting file reports the failure.
       socket.destroy();
     }
   }
@@ -99,11 +99,11 @@ async function keepLeasesWatched(running: RunningControlPlane): Promise<void> {
   }
 }
 
-/** As it was when it had started, for the next file. */
+/** Resets a control plane to its initial state for the next file. */
 async function empty(plane: Plane): Promise<Plane> {
   const { running } = plane;
   await plane.empty.restore();
-  // What kubectl and helm remember of the resources that were served.
+  // Remove the discovery caches of kubectl and helm.
   for (const name of ["cache", ".kube"])
     await rm(join(running.directory, name), { recursive: true, force: true });
   await eventually("the API server has noticed", patience, async () => {
@@ -114,7 +114,7 @@ async function empty(plane: Plane): Promise<Plane> {
   return plane;
 }
 
-/** Waits for a control plane of the pool at this path; resolves with the path of its file. It is lent until `close`. */
+/** Borrows a control plane from the pool at this path until `close`. Returns the path of its file. */
 export async function borrowPlane(
   path: string,
 ): Promise<{ readonly file: string; readonly close: () => Promise<void> }> {

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 
-/** What supervise.ts is asked to run. */
+/** The servers for supervise.ts to run. */
 export interface SupervisedPlan {
   /** Where logs and data go; removed at the end. */
   readonly directory: string;
@@ -14,23 +14,23 @@ export interface SupervisedPlan {
   }[];
 }
 
-/** What may be done to one of its servers while they run: a signal, or a new start of one that has ended. */
+/** Signals a running server, or restarts a server that has exited. */
 export interface ServerCommand {
   readonly name: string;
   readonly action: "start" | "SIGKILL" | "SIGSTOP" | "SIGCONT";
 }
 
-/** This end of a supervise.ts process. It does not keep this process alive, and ends when this process does. */
+/** A handle to a supervise.ts process, which does not keep this process alive and exits with it. */
 export class Supervisor {
-  /** Resolves when a server ended unasked, with a sentence. */
+  /** Resolves with a message when a server exits unexpectedly. */
   readonly failure: Promise<string>;
-  /** Called with the name of each server that ends unasked. */
+  /** Called with the name of each server that exits unexpectedly. */
   onEnd: (name: string) => void = () => undefined;
   readonly #child: ChildProcess;
 
   constructor(plan: SupervisedPlan) {
     const script = fileURLToPath(new URL("supervise.ts", import.meta.url));
-    // In its own process group, so that Ctrl-C at a terminal reaches this process alone.
+    // Use a separate process group, so that Ctrl-C at a terminal reaches only this process.
     const child = spawn(process.execPath, [script], { stdio: ["pipe", "pipe", "ignore"], detached: true });
     this.#child = child;
     child.stdin.on("error", () => undefined);
@@ -52,7 +52,7 @@ export class Supervisor {
     this.#child.stdin?.write(`${JSON.stringify(command)}\n`);
   }
 
-  /** Ends the servers and removes the plan's directory. */
+  /** Stops the servers and removes the plan's directory. */
   async close(): Promise<void> {
     if (this.#child.exitCode !== null || this.#child.signalCode !== null) return;
     const ended = once(this.#child, "exit");

@@ -20,17 +20,17 @@ interface GoModule {
   /** Folder in `modules/`, whose go.mod and go.sum pin what is built. */
   readonly directory: string;
   readonly binaries: readonly { readonly name: string; readonly package: string }[];
-  /** Seconds that the first build took on two cores, downloads included: what a person is told to expect. */
+  /** Seconds that the first build took on two cores, including downloads. Shown as an estimate. */
   readonly expected: number;
 }
 
 /** Programs that are built and kept together. */
 export interface BinarySet {
-  /** In the cache. */
+  /** The subfolder in the cache. */
   readonly folder: string;
-  /** Whether a folder that KUBEBUILDER_ASSETS names holds them. */
+  /** Whether the KUBEBUILDER_ASSETS folder provides them. */
   readonly assets: boolean;
-  /** In the order of their building. */
+  /** In build order. */
   readonly modules: readonly GoModule[];
 }
 
@@ -54,7 +54,7 @@ export const controlPlaneBinaries: BinarySet = {
 
 const path = "k8s.io/kubernetes/cmd";
 
-/** What a cluster of one node needs beside its control plane; a separate module, since only `npm run e2e` needs it. */
+/** The extra programs for a single-node cluster. A separate module, since only `npm run e2e` needs them. */
 export const nodeBinaries: BinarySet = {
   folder: "node",
   assets: false,
@@ -71,8 +71,8 @@ export const nodeBinaries: BinarySet = {
 };
 
 /**
- * Where binaries that were built are kept: a folder whose name follows from the pinned modules, their own sources, the
- * platform and the recipe, so that another version is another folder.
+ * The cache folder for built binaries. Its name depends on the pinned modules, their sources, the platform and the
+ * build recipe, so each version has its own folder.
  */
 export async function binaryCache(
   environment: NodeJS.ProcessEnv,
@@ -121,15 +121,15 @@ async function missingFrom(directory: string, names: readonly string[]): Promise
   return (await Promise.all(looks)).flat();
 }
 
-/** Tells a person how a long build goes on. */
+/** Reports the progress of a long build. */
 interface BuildProgress {
-  /** What is built now and in how many seconds it was done elsewhere; the function it returns says that it ended. */
+  /** Announces a build and its estimated duration. Call the returned function when it finishes. */
   begin(what: string, expectedSeconds: number): () => void;
 }
 
 const everySeconds = 15;
 
-/** Progress as lines: at the begin, every 15 s with the time that has gone, and at the end. */
+/** Prints a line at the start, every 15 s with the elapsed time, and at the end. */
 export function lineProgress(print: (line: string) => void): BuildProgress {
   return {
     begin(what, expectedSeconds) {
@@ -151,9 +151,8 @@ export function lineProgress(print: (line: string) => void): BuildProgress {
 const kubernetesVersion = "1.37.2";
 
 /**
- * Builds binaries with Go into the cache, where each later run finds them, and resolves with
- * their folder. A build that is cut off leaves nothing half made, and what was finished need not be built again.
- * Rejects when Go fails, with what it complained of.
+ * Builds binaries with Go into the cache and returns their folder. An interrupted build leaves no partial binary and
+ * keeps those that are finished. Rejects with Go's error output.
  */
 async function buildBinaries(
   environment: NodeJS.ProcessEnv,
@@ -213,7 +212,7 @@ async function runGo(args: readonly string[], cwd: string, environment: NodeJS.P
   });
 }
 
-/** What makes `/version` say which Kubernetes it is; without effect on the other programs. */
+/** Makes `/version` report the Kubernetes version; has no effect on the other programs. */
 const linkerFlags = [
   "-s -w",
   ...Object.entries({
@@ -224,8 +223,8 @@ const linkerFlags = [
 ].join(" ");
 
 /**
- * The folder of these binaries: KUBEBUILDER_ASSETS, else the cache, else built now with Go. Undefined
- * when there is none of them and no Go.
+ * Returns the folder of these binaries: KUBEBUILDER_ASSETS, the cache, or a new build, in that order. Returns undefined
+ * if they need building and Go is not installed.
  */
 export async function prepareBinaries(
   environment: NodeJS.ProcessEnv,
@@ -239,8 +238,8 @@ export async function prepareBinaries(
 }
 
 /**
- * A folder with the programs of a whole cluster of one node, the control plane's as links; built where they are
- * missing. Undefined where that can't be, as there is no Go.
+ * Returns a folder with all programs for a single-node cluster, with links to those of the control plane. Builds
+ * missing programs, or returns undefined if Go is not installed.
  */
 export async function prepareCluster(
   environment: NodeJS.ProcessEnv,

@@ -32,7 +32,7 @@ for (const name of ["go.mod", "go.sum", "main.go"]) {
   });
 }
 
-it("what is not built from is no reason to build", async () => {
+it("files that are not build inputs cause no rebuild", async () => {
   const one = await cache();
   await writeFile(join(folder, "README"), "changed");
   assert.equal(await cache(), one);

@@ -12,11 +12,11 @@ export interface ServerCall {
 export interface ServerAnswer {
   readonly status: number;
   readonly text: string;
-  /** The warnings of admission, as headers. */
+  /** Admission warnings from the response headers. */
   readonly warnings: string;
 }
 
-/** One call to the API server, independent of the client under test. Rejects when there is no answer in 10 s. */
+/** Sends one request to the API server without using the client under test. Times out after 10 s. */
 export async function callServer(call: ServerCall): Promise<ServerAnswer> {
   return new Promise((resolve, reject) => {
     const headers = {

@@ -2,9 +2,7 @@ import { parseArgs } from "node:util";
 import { lineProgress, prepareBinaries, prepareCluster } from "./binaries.ts";
 import { startControlPlane } from "./startControlPlane.ts";
 
-/**
- * A real kube-apiserver to look around in: `npm run control-plane`. Runs until Ctrl-C.
- */
+/** `npm run control-plane`: runs a real kube-apiserver to experiment with, until Ctrl-C. */
 
 const help = `npm run control-plane [-- OPTIONS]
 
@@ -52,7 +50,7 @@ async function serve(binaries: string): Promise<number> {
   ${binaries}/kubectl api-resources
 
 Ctrl-C ends it.`);
-  // Holds this process: the servers do not.
+  // Keeps this process alive; the servers do not.
   const hold = setInterval(() => undefined, 60_000);
   const asked = new Promise<undefined>((resolve) => {
     for (const signal of ["SIGINT", "SIGTERM"] as const) process.once(signal, () => resolve(undefined));

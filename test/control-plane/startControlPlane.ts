@@ -10,18 +10,18 @@ import { runCommand } from "../lab/runCommand.ts";
 import { freePort } from "../lab/stage/freePort.ts";
 import { type SupervisedPlan, Supervisor } from "./Supervisor.ts";
 
-/** Where a running control plane is and how to use it: what one process hands on to another. */
+/** The connection details of a running control plane, which one process can pass to another. */
 export interface RunningControlPlane {
   readonly url: string;
   readonly ca: string;
   readonly token: string;
-  /** Where its etcd answers HTTP. */
+  /** The HTTP URL of its etcd. */
   readonly etcd: string;
   /** Path of the kubeconfig. */
   readonly kubeconfig: string;
   /** Folder of the binaries. */
   readonly binaries: string;
-  /** Folder that goes away with it. */
+  /** A temporary folder that is removed with the control plane. */
   readonly directory: string;
 }
 
@@ -32,14 +32,14 @@ interface ServerPorts {
 }
 
 interface ServerFiles {
-  /** Where they keep theirs. */
+  /** The servers' data directory. */
   readonly directory: string;
   readonly binaries: string;
-  /** Paths of an audit policy and of the log that it fills. */
+  /** Paths of the audit policy and the audit log. */
   readonly audit?: { readonly policy: string; readonly log: string };
 }
 
-/** The command lines of etcd and kube-apiserver for tests: durable in nothing, strict in everything else. */
+/** The command lines of etcd and kube-apiserver for tests: no durability, but otherwise strict. */
 function planServers({ directory, binaries, audit }: ServerFiles, ports: ServerPorts): SupervisedPlan {
   const etcdUrl = `http://127.0.0.1:${ports.etcdClient}`;
   const peerUrl = `http://127.0.0.1:${ports.etcdPeer}`;
@@ -111,7 +111,7 @@ export async function installStellarNode({
   });
 }
 
-/** The last lines of each server's log, for a person who wants to know why it did not start. */
+/** The last lines of each server's log, for diagnosing a failed start. */
 async function readLogTail(directory: string, names: readonly string[]): Promise<string> {
   const tails = names.map(async (name) => {
     const text = await readFile(join(directory, `${name}.log`), "utf8").catch(() => "");
@@ -124,11 +124,11 @@ async function readLogTail(directory: string, names: readonly string[]): Promise
   return (await Promise.all(tails)).flat().join("\n");
 }
 
-/** The environment of a program that knows this control plane alone and has an empty home. */
+/** An environment with only this control plane configured, and an empty home directory. */
 export function toolEnvironment({ directory, kubeconfig }: RunningControlPlane): NodeJS.ProcessEnv {
   return {
     ...process.env,
-    // They end before collecting garbage would pay.
+    // These tools exit before garbage collection pays off.
     GOGC: "400",
     KUBECONFIG: kubeconfig,
     HOME: directory,
@@ -138,7 +138,7 @@ export function toolEnvironment({ directory, kubeconfig }: RunningControlPlane):
   };
 }
 
-/** Runs kubectl or helm as administrator; resolves with what it printed, rejects with its complaint. */
+/** Runs kubectl or helm as administrator. Resolves with its output, or rejects with its error message. */
 export async function runTool(
   running: RunningControlPlane,
   tool: "kubectl" | "helm",
@@ -155,18 +155,18 @@ export interface ControlPlaneOptions {
 
 export interface StartedControlPlane {
   readonly running: RunningControlPlane;
-  /** Path of `running` as JSON. */
+  /** Path of a JSON file that holds `running`. */
   readonly file: string;
-  /** Resolves when a server ended unasked, with a sentence. */
+  /** Resolves with a message when a server exits unexpectedly. */
   readonly failure: Promise<string>;
-  /** etcd and kube-apiserver, by these names, for who wants to do something to them. */
+  /** Controls the servers by name: `etcd` and `kube-apiserver`. */
   readonly servers: Pick<Supervisor, "command" | "onEnd">;
   readonly close: () => Promise<void>;
 }
 
 /**
- * Starts etcd and kube-apiserver from the folder `binaries`, with the StellarNode CRD. They end with `close`, or
- * with this process, however it ends. Rejects with the end of their logs when they are not ready within a minute.
+ * Starts etcd and kube-apiserver from the folder `binaries`, with the StellarNode CRD. They stop on `close`, or when
+ * this process exits for any reason. Rejects with the tail of their logs if they are not ready within a minute.
  */
 export async function startControlPlane(
   binaries: string,

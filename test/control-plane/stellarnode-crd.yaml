@@ -1,5 +1,5 @@
-# StellarNode, as lenient as what operators of different versions store: what is not named here is kept as it is.
-# For tests, the demo and examples. On a cluster the operator brings its own.
+# A StellarNode CRD lenient enough for different operator versions: it preserves unknown fields. For tests, the demo and
+# examples. On a cluster, the operator installs its own.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:

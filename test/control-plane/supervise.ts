@@ -1,7 +1,7 @@
 /**
- * A separate process that runs the servers of a control plane, and ends them, and itself, when its standard input
- * closes: however the process that holds the other end has ended. The first line of input is a SupervisedPlan, each
- * other one a ServerCommand; each server that ends otherwise than with this process is told in a line of output.
+ * A separate process that runs a control plane's servers. It stops them and exits when its standard input closes, no
+ * matter how its parent exited. The first input line is a SupervisedPlan, and each later line is a ServerCommand. It
+ * prints a line for each server that exits before shutdown.
  */
 import { spawn, type ChildProcess } from "node:child_process";
 import { closeSync, openSync, rmSync } from "node:fs";
@@ -49,7 +49,7 @@ function finish(): void {
   process.exit(0);
 }
 
-/** Their data is thrown away, so they need no time to end in good order. */
+/** Their data is discarded, so they need no graceful shutdown. */
 function end(): void {
   if (ending) return;
   ending = true;
@@ -57,7 +57,7 @@ function end(): void {
   finish();
 }
 
-// When the reader has gone, the servers must still be ended.
+// The servers must be stopped even if stdout is closed.
 process.stdout.on("error", () => undefined);
 for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) process.on(signal, end);
 createInterface({ input: process.stdin }).on("line", take).once("close", end);

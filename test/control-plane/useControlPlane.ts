@@ -16,32 +16,32 @@ import {
 
 /** A real kube-apiserver on etcd, as one test file sees it. There is no controller, scheduler or kubelet with it. */
 export interface ControlPlane extends RunningControlPlane {
-  /** Why there is none, for the `skip` of a suite; then everything else throws. False when it is there. */
+  /** False if the control plane is available. Otherwise the reason, for a suite's `skip`; all other members throw. */
   readonly skip: string | false;
   readonly adminConnection: KubeConnection;
-  /** Of Kubernetes: 37 for 1.37. */
+  /** The Kubernetes minor version: 37 for 1.37. */
   readonly minor: number;
-  /** What this file's namespaces begin with, unlike that of any other file or run. */
+  /** The prefix of this file's namespaces, unique across files and runs. */
   readonly prefix: string;
   /** A connection with the rights of this token. */
   readonly connection: (token: string) => KubeConnection;
   /** Creates the namespace `PREFIX-SUFFIX` with its service account `default`, and returns its name. */
   readonly namespace: (suffix: string, labels?: Readonly<Record<string, string>>) => Promise<string>;
-  /** Runs kubectl as administrator; resolves with what it printed, rejects with what it complained of. */
+  /** Runs kubectl as administrator. Resolves with its output, or rejects with its error message. */
   readonly kubectl: (args: readonly string[], stdin?: string) => Promise<string>;
   /** Runs helm in the same way. */
   readonly helm: (args: readonly string[]) => Promise<string>;
-  /** Ends what was started for this file alone; called by itself when the file's tests have ended. */
+  /** Stops anything started only for this file. Called automatically after the file's tests. */
   readonly close: () => Promise<void>;
 }
 
-/** By which variables a test run hands its control plane on to its test files. */
+/** The environment variables that pass a test run's control plane to its test files. */
 export const controlPlaneEnvironment = {
   /** Path of a RunningControlPlane as JSON. */
   file: "TEST_CONTROL_PLANE",
-  /** Socket of a PlanePool, for files that need one alone. */
+  /** Socket of a PlanePool, for files that need their own control plane. */
   pool: "TEST_CONTROL_PLANE_POOL",
-  /** Why there is none. */
+  /** The reason why no control plane is available. */
   missing: "TEST_CONTROL_PLANE_MISSING",
 } as const;
 
@@ -54,11 +54,12 @@ interface UseOptions extends ControlPlaneOptions {
 }
 
 /**
- * The control plane of this test run, or one for this file alone when the file is run by itself. `file` is the test's
- * `import.meta.url`. Where there is none `skip` says why; with CI=true this rejects instead. `alone`: one that no other
- * file uses meanwhile, for tests of agents, which see the validators of all namespaces. `fresh`: one that none has used
- * before either, for tests of what an API server remembers. `auditPolicy` implies that. `since`: the minor version of
- * Kubernetes that has what is tested.
+ * Returns this test run's control plane, or starts one if the file runs by itself. If none is available, `skip` gives
+ * the reason; with CI=true this rejects instead.
+ * - `file`: the test's `import.meta.url`.
+ * - `alone`: no other file uses it at the same time. For tests of agents, which see validators in all namespaces.
+ * - `alone: "fresh"`: no file has used it before either. For tests of API server state. `auditPolicy` implies this.
+ * - `since`: the oldest Kubernetes minor version with the feature under test.
  */
 export async function useControlPlane(
   file: string,

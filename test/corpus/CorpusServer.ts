@@ -2,7 +2,7 @@ import type { ControlPlane } from "../control-plane/useControlPlane.ts";
 import { LimitedNamespaces, asksWebhook } from "../webhook/inject/LimitedNamespaces.ts";
 import type { StoredPod, Verdict } from "../webhook/inject/LimitedNamespaces.ts";
 
-/** What the real server says of pods, with and without what is added. */
+/** Checks pods against a real API server, with and without injection. */
 export class CorpusServer {
   readonly #namespaces: LimitedNamespaces;
   #namespace = "";
@@ -33,7 +33,7 @@ export class CorpusServer {
   }
 }
 
-/** Without the names of other objects, which are not there. */
+/** Removes references to other objects, which don't exist here. */
 function standalone(pod: object): object {
   const { spec, metadata } = structuredClone(pod) as {
     spec: Record<string, unknown>;
@@ -53,7 +53,7 @@ function standalone(pod: object): object {
   };
 }
 
-/** The pod as it would be stored, without what chance and time decide. */
+/** The pod as it would be stored, without random or time-dependent fields. */
 export function comparable(pod: StoredPod): unknown {
   const copy = JSON.parse(
     JSON.stringify(pod).replaceAll(/kube-api-access-[a-z0-9]+/g, "kube-api-access"),

@@ -5,7 +5,7 @@ import type { ControlPlane } from "../control-plane/useControlPlane.ts";
 
 const mark = "example.org/read";
 
-/** kubectl as a second parser of manifests; it asks no server. */
+/** Uses kubectl as a second manifest parser; contacts no server. */
 export class KubectlReader {
   readonly #control: Pick<ControlPlane, "kubectl">;
   readonly #directory: string;
@@ -15,7 +15,7 @@ export class KubectlReader {
     this.#directory = directory;
   }
 
-  /** The objects in a text; undefined where kubectl refuses it. */
+  /** Parses the objects in `text`; returns undefined if kubectl rejects it. */
   async read(text: string): Promise<readonly unknown[] | undefined> {
     await mkdir(this.#directory, { recursive: true });
     const file = join(this.#directory, "read.yaml");
@@ -41,7 +41,7 @@ function objectsIn(text: string): readonly unknown[] {
   return objects;
 }
 
-/** kubectl needs something to change. */
+/** Removes the annotation that was added only because kubectl needs something to change. */
 function withoutMark(object: unknown): unknown {
   const { metadata } = object as { metadata?: { annotations?: Record<string, string> } };
   delete metadata?.annotations?.[mark];

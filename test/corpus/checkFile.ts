@@ -13,7 +13,7 @@ import { comparable, type CorpusServer } from "./CorpusServer.ts";
 import type { KubectlReader } from "./KubectlReader.ts";
 import type { CorpusFile } from "./readCorpus.ts";
 
-/** What was counted of one source. */
+/** The counts for one source. */
 export class CorpusCounts {
   readonly #counts: Record<string, number> = {};
   readonly problems: string[] = [];
@@ -22,7 +22,7 @@ export class CorpusCounts {
     this.#counts[what] = (this.#counts[what] ?? 0) + amount;
   }
 
-  /** Something that should not be. */
+  /** Records an unexpected result. */
   problem(where: string, what: string): void {
     this.add("problems");
     this.problems.push(`${where}: ${what}`);
@@ -41,10 +41,10 @@ export class CorpusCounts {
 }
 
 interface InjectedFile {
-  /** The file with labels that ask for an agent, and nothing else. */
+  /** The file, unchanged except for labels that request an agent. */
   readonly asked: string;
   readonly injected: string;
-  /** All of them, and what was decided on each, in the same order. */
+  /** All pod templates, in the same order as `decisions`. */
   readonly templates: readonly PodTemplate[];
   readonly decisions: readonly InjectionDecision[];
 }
@@ -97,13 +97,13 @@ function podsIn(objects: readonly unknown[]): readonly unknown[] {
   return objects.flatMap((object) => findPodTemplates(object).templates.map(({ pod }) => pod));
 }
 
-/** Of a namespace that the file itself does not enable, or that is Kubernetes's own. */
+/** True if the pod is in a system namespace, or in a namespace that the file does not enable. */
 function isElsewhere(decision: InjectionDecision | undefined): boolean {
   if (decision?.action !== "skip") return false;
   return decision.reason === "namespace-not-enabled" || decision.reason === "system-namespace";
 }
 
-/** Null and what is absent are the same to Kubernetes; and kubectl drops annotations that are empty. */
+/** Kubernetes treats null as absent, and kubectl drops empty annotations. */
 function withoutNulls(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(withoutNulls);
   if (typeof value !== "object" || value === null) return value;
@@ -162,7 +162,7 @@ async function checkObjects(file: CorpusFile, made: InjectedFile, check: CorpusC
   return undefined;
 }
 
-/** Injects one file twice, and counts what comes of it. */
+/** Injects one file twice and counts the results. */
 export async function checkFile(file: CorpusFile, check: CorpusCheck): Promise<void> {
   const { counts, options, reader } = check;
   counts.add("files");

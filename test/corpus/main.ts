@@ -11,8 +11,8 @@ import { KubectlReader } from "./KubectlReader.ts";
 import { readCorpus, renderCharts } from "./readCorpus.ts";
 
 /**
- * `CORPUS=FOLDER npm run test:corpus`: manifests of other people, a folder for each source. Charts in them are rendered
- * with their own values; what lies there as a manifest is taken as it is. Nothing of it is kept.
+ * `CORPUS=FOLDER npm run test:corpus`: tests third-party manifests, one folder per source. Renders charts with their
+ * default values and uses plain manifests unchanged. Stores none of them.
  */
 
 const folder = process.env["CORPUS"];

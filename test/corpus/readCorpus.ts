@@ -6,13 +6,13 @@ import type { ControlPlane } from "../control-plane/useControlPlane.ts";
 
 /** A manifest of the corpus, as it was found or rendered. */
 export interface CorpusFile {
-  /** The folder that it comes from, directly under that of the corpus. */
+  /** Its top-level folder in the corpus. */
   readonly source: string;
   readonly path: string;
   readonly text: string;
 }
 
-/** Rendered templates, and manifests that lie about as they are; templates themselves and values are none. */
+/** Matches rendered templates and plain manifests, but not chart sources. */
 const isManifest = (path: string): boolean =>
   /\.(ya?ml|json)$/.test(path) && !/(^|\/)(templates|charts|node_modules|\.git[a-z]*)\//.test(path);
 
@@ -21,7 +21,7 @@ async function* readFiles(source: string, folder: string, all: boolean): AsyncGe
     if (!all && !isManifest(path.split(sep).join("/"))) continue;
     try {
       const text = decodeText(path, await readFile(join(folder, path)));
-      // Values, schemas and the like are not of Kubernetes.
+      // Values, schemas and the like are not Kubernetes objects.
       if (/^ {0,2}"?kind"?:/m.test(text) && /"?apiVersion"?:/.test(text)) yield { source, path, text };
     } catch {
       // A folder of that name, or a file in another encoding.
@@ -29,7 +29,7 @@ async function* readFiles(source: string, folder: string, all: boolean): AsyncGe
   }
 }
 
-/** The manifests of one source: what its charts render to, and what it holds as it is. */
+/** The manifests of one source: its rendered charts and its plain manifests. */
 export async function readCorpus(
   source: string,
   folder: string,
@@ -50,7 +50,7 @@ async function readChart(directory: string): Promise<Chart> {
   return parse(await readFile(join(directory, "Chart.yaml"), "utf8")) as Chart;
 }
 
-/** Charts of the folder by name, but for those within others. */
+/** The folder's charts by name, except subcharts. */
 async function findCharts(folder: string): Promise<ReadonlyMap<string, string>> {
   const charts = new Map<string, string>();
   for await (const path of glob("**/Chart.yaml", { cwd: folder })) {
@@ -64,7 +64,7 @@ async function findCharts(folder: string): Promise<ReadonlyMap<string, string>> 
   return charts;
 }
 
-/** A copy of a chart whose dependencies are other charts of the folder; those that are not there are left out. */
+/** Copies a chart and takes its dependencies from the folder's other charts. Drops missing dependencies. */
 async function assemble(directory: string, charts: ReadonlyMap<string, string>, into: string): Promise<void> {
   await cp(directory, into, { recursive: true, dereference: true });
   await rm(join(into, "Chart.lock"), { force: true });

@@ -5,7 +5,7 @@ import { Report, type Screen } from "./Report.ts";
 
 const long = "End the leader (SIGTERM), suspend another, resume it, and see to it that all are connected";
 
-/** What a screen shows of one step that waits, one that fails, and the table. */
+/** The screen output for a step that waits, a step that fails, and the table. */
 async function play(screen: Omit<Screen, "write">, environment: NodeJS.ProcessEnv = {}): Promise<string> {
   const written: string[] = [];
   const report = new Report({ ...screen, write: (text) => written.push(text) }, environment);

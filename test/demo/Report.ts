@@ -8,7 +8,7 @@ export interface StepResult {
   readonly held: boolean;
   /** Milliseconds. */
   readonly took: number;
-  /** What a person should see. */
+  /** The changes to show to the user. */
   readonly changed: readonly string[];
 }
 
@@ -22,7 +22,7 @@ export interface Screen {
 
 type Style = Parameters<typeof styleText>[0];
 
-/** Breaks long lines between words; what follows is indented a little more. */
+/** Wraps long lines between words and indents continuation lines. */
 export function wrap(text: string, columns: number): string {
   const wrapLine = (line: string): string => {
     const indent = /^ */.exec(line)?.[0] ?? "";
@@ -49,11 +49,11 @@ function shorten(text: string, columns: number): string {
 /** Columns that the table needs besides the names of the steps. */
 const besides = 18;
 
-/** Prints the demo's story for a person, a step at a time, and a table at its end. */
+/** Prints the demo step by step, with a summary table at the end. */
 export class Report {
   readonly results: StepResult[] = [];
   readonly #screen: Screen;
-  /** The last line can be written over. */
+  /** Whether the last line can be overwritten. */
   readonly #live: boolean;
   readonly #colors: boolean;
   #muted = false;
@@ -74,12 +74,12 @@ export class Report {
     this.#print(`  ${text}`);
   }
 
-  /** Says nothing more: what was interrupted does not have to be told. */
+  /** Suppresses further output: an interrupted step needs no report. */
   mute(): void {
     this.#muted = true;
   }
 
-  /** Says what is waited for: on a terminal with the seconds that have gone, elsewhere once, after five. */
+  /** Shows what the demo is waiting for: with elapsed seconds on a terminal, otherwise once, after 5 s. */
   async during<T>(what: string, work: Promise<T>): Promise<T> {
     const start = performance.now();
     const show = (): void => {
@@ -97,7 +97,7 @@ export class Report {
     }
   }
 
-  /** As `eventually`, saying what is waited for. */
+  /** Like `eventually`, but shows what it is waiting for. */
   async until<T>(
     what: string,
     within: number,
@@ -106,7 +106,7 @@ export class Report {
     return this.during(`until ${what}`, eventually(what, within, look));
   }
 
-  /** Runs one step; a step that throws did not hold, and the demo goes on to its end. */
+  /** Runs one step. If it throws, the step fails and the demo continues. */
   async step(
     step: string,
     act: (changed: (line: string) => void) => Promise<number | undefined>,
@@ -135,7 +135,7 @@ export class Report {
     return held;
   }
 
-  /** True when every step held. */
+  /** Returns true if every step passed. */
   summarize(): boolean {
     const names = this.results.map(({ step }, index) => `${String(index + 1).padStart(2)}. ${step}`);
     const width = Math.min(Math.max(...names.map((name) => name.length)), this.#columns - besides);

@@ -8,10 +8,10 @@ import { MemoryPlane } from "../lab/stage/planes.ts";
 import type { StageCore, StageCores } from "../lab/stage/StageCore.ts";
 import type { Report } from "./Report.ts";
 
-/** Names of the demo's clusters; each has a validator of its name. */
+/** Names of the demo's clusters; each has a validator with the same name. */
 export const clusterNames = ["east", "north", "west", "south", "center"];
 
-/** Of `/info`. */
+/** Part of the `/info` response. */
 interface CoreAnswer {
   readonly state: string;
   readonly ledger: { readonly num: number };
@@ -28,7 +28,7 @@ interface ClusterOptions {
   readonly directory: string;
 }
 
-/** What the value `provisioner.linkedClusters` adds to the chart's objects. */
+/** Creates the objects that the value `provisioner.linkedClusters` adds to the chart. */
 async function nameClusters(api: KubeApi, clusters: readonly string[]): Promise<void> {
   const call = { signal: AbortSignal.timeout(10_000) };
   for (const cluster of clusters) {
@@ -42,7 +42,7 @@ async function nameClusters(api: KubeApi, clusters: readonly string[]): Promise<
   await api.patch({ ...webhook, name: "stellar-peer-discovery" }, { type: "json", body }, call);
 }
 
-/** Starts so many clusters, each with an in-memory API server, the webhook and no validator yet. */
+/** Starts `count` clusters, each with an in-memory API server, the webhook and no validator yet. */
 export async function openClusters(options: ClusterOptions): Promise<readonly LinkedStage[]> {
   const { cores, count, dist, rendered } = options;
   const open = async (name: string): Promise<LinkedStage> => {

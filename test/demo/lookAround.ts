@@ -1,9 +1,7 @@
 import { names } from "../../lib/contract/names.ts";
 import type { Stage } from "../lab/stage/Stage.ts";
 
-/**
- * Commands for another terminal while the stage is open; each runs as it stands. `cli` is the path of the command line.
- */
+/** Commands to paste into another terminal while the stage is open. `cli` is the path of the CLI. */
 export function lookAround(stage: Stage, cli: string): readonly string[] {
   const { namespace, plane } = stage;
   const command = `"${process.execPath}" "${cli}"`;

@@ -1,6 +1,4 @@
-/**
- * The main job, played for a person to watch: `npm run demo`.
- */
+/** `npm run demo`: demonstrates the main use case. */
 import { mkdtemp, rm } from "node:fs/promises";
 import { networkInterfaces, tmpdir } from "node:os";
 import { join } from "node:path";
@@ -43,7 +41,7 @@ interface Options {
   readonly clusters: number;
 }
 
-/** What is wrong with the arguments, as a sentence; empty when help is asked for. */
+/** Returns the options, an error message, or an empty string if the user asks for help. */
 function readOptions(): Options | string {
   try {
     const { values } = parseArgs({
@@ -80,7 +78,7 @@ const rendered = fileURLToPath(new URL("../charts/golden/default.yaml", import.m
 
 const folder = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 
-/** An address of this machine that others could reach: what is mirrored between clusters may not be a loopback one. */
+/** An external address of this machine: loopback addresses can't be mirrored between clusters. */
 function outerAddress(): string {
   const found = Object.values(networkInterfaces()).flatMap((addresses = []) => addresses);
   const outer = found.find(({ family, internal }) => family === "IPv4" && !internal);
@@ -88,7 +86,7 @@ function outerAddress(): string {
   return outer.address;
 }
 
-/** Real Cores where STELLAR_CORE_BIN names a binary, else fake ones. The first ones make up the quorum. */
+/** Real Cores if STELLAR_CORE_BIN is set, otherwise fakes. The first Cores form the quorum. */
 async function openCores({ clusters }: Options, directory: string): Promise<StageCores<StageCore>> {
   const binary = process.env["STELLAR_CORE_BIN"];
   if (!binary) return new FakeCores();
@@ -103,7 +101,7 @@ async function openCores({ clusters }: Options, directory: string): Promise<Stag
   });
 }
 
-/** The control plane that the demo is played on. Rejects with what to do where there can be no real one. */
+/** Starts the demo's control plane. Rejects with instructions if a real control plane is unavailable. */
 async function openPlane({ kind, injection }: Options, directory: string, report: Report): Promise<Plane> {
   if (kind === "memory") return MemoryPlane.open({ rendered: rendered, directory });
   const binaries = await prepareBinaries(
@@ -116,7 +114,7 @@ async function openPlane({ kind, injection }: Options, directory: string, report
   return new RealPlane(running, { injection, close });
 }
 
-/** Resolves when someone asks the demo to end, or its reader has gone. */
+/** Resolves when the demo receives a signal to stop, or its stdout is closed. */
 async function interruption(): Promise<void> {
   let first = Infinity;
   return new Promise((resolve) => {

@@ -38,13 +38,13 @@ function stopwatch(): () => number {
   return () => performance.now() - start;
 }
 
-/** What the steps play on, and where they say what they wait for. */
+/** The stage that the steps run on, and the report that shows their progress. */
 interface Play {
   readonly stage: Stage;
   readonly report: Report;
 }
 
-/** The revision once the published list has these pods and no other. */
+/** Waits until the published list has exactly these pods, and returns its revision. */
 async function published({ stage, report }: Play, pods: readonly string[], within: number): Promise<string> {
   return report.until(`the list has ${pods.join(", ")}`, within, async () => {
     const { data } = await stage.configMap();
@@ -79,7 +79,7 @@ async function leaderOtherThan({ stage, report }: Play, before: string): Promise
   return leader.name;
 }
 
-/** The StellarNode of a validator that does not lead, so that nothing but its absence is to be seen. */
+/** Picks a follower's StellarNode, so that removing it has no other visible effect. */
 async function chooseFollower(play: Play): Promise<string> {
   const leader = await currentLeader(play);
   return ["gamma", "delta", "beta"].find((name) => `${name}-0` !== leader.name) ?? "";
@@ -115,7 +115,7 @@ async function showElection(play: Play, say: Say): Promise<void> {
   for (const line of (data?.["peers.txt"] ?? "").trim().split("\n")) say(`  ${line}`);
 }
 
-/** An agent that is asked to end releases the Lease, and complains of nothing. */
+/** On a graceful shutdown, an agent releases the Lease and logs no failure. */
 function assertEndedWell({ name, process }: RunningAgent): void {
   const last = process.lines.slice(process.lines.findLastIndex(({ event }) => event === "leader.acquired"));
   const complaint = last.find(({ event }) => event === "leader.failed");
@@ -126,7 +126,7 @@ function assertEndedWell({ name, process }: RunningAgent): void {
   );
 }
 
-/** A Core may be asked for config-reload only while it is healthy: its own record of requests says when it was. */
+/** Checks in each Core's request log that it received config-reload only while healthy. */
 function assertReloadsWereHealthy(stage: Stage, say: Say): void {
   let reloads = 0;
   for (const [pod, core] of stage.cores) {
@@ -135,7 +135,7 @@ function assertReloadsWereHealthy(stage: Stage, say: Say): void {
       assert.ok(wasHealthy(request), `${pod} was asked to reload while ${request.state}`);
     }
     const complaints = core.requests.filter(
-      // Two Cores that are told of each other at the same moment both dial.
+      // Two Cores that learn about each other at the same moment both dial.
       ({ complaint }) => complaint !== undefined && complaint !== "connected meanwhile",
     );
     assert.equal(complaints.length, 0, `${pod} complains: ${complaints[0]?.complaint ?? ""}`);
@@ -144,7 +144,7 @@ function assertReloadsWereHealthy(stage: Stage, say: Say): void {
   say(`${reloads} config-reloads were asked, each of a healthy Core; no Core had anything to complain of`);
 }
 
-/** Every step of the main job, in order. Each is judged on its own; later ones go on where an earlier one failed. */
+/** Runs the steps of the main use case in order. A failed step does not stop later steps. */
 export async function runSteps(stage: Stage, report: Report, examples: string): Promise<void> {
   const play = { stage, report };
   let suspended = "gamma";
@@ -264,7 +264,7 @@ async function listed(stage: Stage): Promise<number> {
   }
 }
 
-/** What takes longer than a person wants to watch: `npm run demo -- --faults`. */
+/** The steps that are too slow for the default demo: `npm run demo -- --faults`. */
 export async function runFaults(stage: Stage, report: Report): Promise<void> {
   await report.step("Break the list by hand, twice", async (say) => {
     for (const time of ["first", "second"]) {

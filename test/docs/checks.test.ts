@@ -24,7 +24,7 @@ describe("links", () => {
     ]);
   });
 
-  it("are none within code, where headings are none either", () => {
+  it("are ignored inside code, as are headings", () => {
     assert.deepEqual(check("`[a](nowhere.md)`\n```\n# Two\n[a](nowhere.md)\n```\n"), []);
     assert.deepEqual(check("```\n# Two\n```\n[a](#two)"), ["README.md: #two leads to no heading"]);
   });

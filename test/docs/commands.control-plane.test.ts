@@ -30,7 +30,7 @@ async function read(page: string): Promise<readonly CommandBlock[]> {
   return readCommandBlocks(page, await readFile(new URL(`../../${page}`, import.meta.url), "utf8"));
 }
 
-/** npm's need the registry, or run this very test. */
+/** The reason to skip a block. npm commands need the registry, or would run this test again. */
 function whyNot({ needs, commands }: CommandBlock): string | false {
   if (needs === "agents") return "run by quickStart.control-plane.test.ts";
   if (needs !== undefined) return `needs ${needs === "network" ? "the network" : "nodes and controllers"}`;
@@ -46,7 +46,7 @@ function adminConnection(): KubeConnection {
   };
 }
 
-/** What a page says that one sees comes about when the provisioner has done its work. */
+/** The documented output appears only after the provisioner has done its work. */
 async function run({ commands, sees }: CommandBlock): Promise<void> {
   const text = commands
     .replaceAll(/\bNAMESPACE\b/g, "example")
@@ -61,7 +61,7 @@ async function run({ commands, sees }: CommandBlock): Promise<void> {
   });
 }
 
-/** A quoted command as a reader would complete it; the name of one alone stands for its help. */
+/** Fills in a quoted command's placeholders. A command without arguments runs with `--help`. */
 function complete(command: string): string {
   const whole = command
     .replaceAll(/\bNAMESPACE\b/g, "stellar")
@@ -71,11 +71,11 @@ function complete(command: string): string {
   // The next command is about that pod, too.
   if (/ delete pod /.test(whole)) return `${whole} --dry-run=server`;
   if (/^\w+ [\w-]+$/.test(whole)) return `${whole} --help`;
-  // 1 is an answer: something is wrong with this cluster.
+  // Exit code 1 is a valid result: the command found a problem in this cluster.
   return whole.startsWith("kubectl stellar-peers ") ? `${whole} || [ $? = 1 ]` : whole;
 }
 
-/** Two linked clusters, which are one here. */
+/** Two linked clusters; here both contexts point to the same cluster. */
 const linked = `
 for context in east west; do
   kubectl config set-context $context --cluster="$(kubectl config view -o 'jsonpath={.clusters[0].name}')" \\

@@ -20,7 +20,7 @@ const page = "docs/quick-start.md";
 
 const blocks = readCommandBlocks(page, await readFile(folder(`../../${page}`), "utf8"));
 
-/** From where the chart is installed to where it is cleaned up; what only nodes can do is left out. */
+/** The blocks between installing the chart and cleaning up, except those that need nodes. */
 const story = blocks
   .slice(
     blocks.findIndex(({ commands }) => commands.includes("namespace.yaml")),
@@ -61,13 +61,13 @@ describe(
     for (const { commands, line, sees } of story)
       it(`line ${line}: ${commands.split("\n")[0]}`, async () => {
         const lines = commands.trim().split("\n");
-        // What creates is run once, what shows until it shows what the page says.
+        // Run `apply` commands once. Retry the others until they print the documented output.
         const [acting, looking] = [
           lines.filter((each) => / apply /.test(each)),
           lines.filter((each) => !/ apply /.test(each)),
         ];
         if (acting.length > 0) await runCommands(plane, acting.join("\n"));
-        // The controller manager's work.
+        // The controller manager normally does this.
         if (commands.includes("namespace.yaml"))
           await runCommands(plane, "kubectl -n stellar create serviceaccount default");
         await eventually(`it prints ${sees.join(", ")}`, 60_000, async () => {

@@ -1,21 +1,21 @@
 /** A block of commands as the documentation shows it. */
 export interface CommandBlock {
   readonly page: string;
-  /** Of its first command. */
+  /** The line number of its first command. */
   readonly line: number;
   readonly commands: string;
-  /** What the page says that a reader sees. */
+  /** The output that the page promises. */
   readonly sees: readonly string[];
-  /** `network` or `cluster` (nodes, controllers), where it can't run on an API server alone. */
+  /** `network`, `agents` or `cluster` (nodes, controllers), if it needs more than an API server. */
   readonly needs: string | undefined;
 }
 
 const block = /(?:<!-- needs: (\w+) -->\s*\n)?```sh\n([\s\S]*?)```\n(?:\nYou see (`[^\n]*?)\.(?=\s))?/g;
 
 /**
- * The blocks marked `sh` of a page, in order. A comment above one says what it needs besides a control plane: `<!--
- * needs: network -->`, `<!-- needs: agents -->` or `<!-- needs: cluster -->` (nodes and controllers); the words in
- * backticks of a sentence that begins with "You see" are what it prints.
+ * Returns a page's `sh` blocks, in order. A comment above a block names what it needs besides a control plane:
+ * `<!-- needs: network -->`, `<!-- needs: agents -->` or `<!-- needs: cluster -->` (nodes and controllers). A sentence
+ * that begins with "You see" gives the expected output in backticks.
  */
 export function readCommandBlocks(page: string, text: string): readonly CommandBlock[] {
   return [...text.matchAll(block)].map((match): CommandBlock => {

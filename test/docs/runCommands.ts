@@ -6,8 +6,8 @@ import { runCommand } from "../lab/runCommand.ts";
 const root = fileURLToPath(new URL("../..", import.meta.url));
 
 /**
- * Runs commands as a reader would, in the project's folder, with the kubectl and helm of this control plane. Resolves
- * with what they print; rejects at the first that fails, with its complaint.
+ * Runs commands as a reader would, in the project's folder, with this control plane's kubectl and helm. Resolves with
+ * their output, or rejects with the error message of the first command that fails.
  */
 export async function runCommands(running: RunningControlPlane, commands: string): Promise<string> {
   const { binaries, directory } = running;

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { describe, it } from "node:test";
 
-/** What every account may do, whatever it is bound to. */
+/** Resources that every account can access, regardless of its bindings. */
 const everybody = new Set([
   "selfsubjectreviews",
   "selfsubjectaccessreviews",
@@ -10,9 +10,7 @@ const everybody = new Set([
   "clustertrustbundles",
 ]);
 
-/**
- * What an API server granted, recorded by test/charts/rights.control-plane.test.ts: a resource and its verbs a line.
- */
+/** The rights that test/charts/rights.control-plane.test.ts recorded: one resource and its verbs per line. */
 async function granted(file: string): Promise<readonly { resource: string; verbs: readonly string[] }[]> {
   const text = await readFile(new URL(`../charts/golden/${file}`, import.meta.url), "utf8");
   return text

@@ -23,7 +23,7 @@ import { Stage } from "../lab/stage/Stage.ts";
 
 const folder = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 
-/** Without what differs from run to run: who leads and since when, how many revisions there were, spaces. */
+/** Masks the parts that vary between runs: the leader, times, revisions and spacing. */
 function timeless(screen: string): string {
   return screen
     .replace(/^(leader +stellar\/)[a-z]+-0/m, "$1POD")
@@ -70,7 +70,7 @@ describe("the command line beside real agents", { timeout: 150_000 }, () => {
       await stage.api.create(document.toJS() as KubeObject, { signal: stage.signal });
   }
 
-  /** What a person sees, and the exit code. */
+  /** Returns the command's output and exit code. */
   async function status(...args: readonly string[]): Promise<{ code: number; output: string }> {
     const env = { ...process.env, KUBECONFIG: stage.plane.kubeconfig };
     const command = [folder("../../dist/cli.js"), "status", ...args];
@@ -91,7 +91,7 @@ describe("the command line beside real agents", { timeout: 150_000 }, () => {
     assert.equal(output.match(/\(leads\)/g)?.length, 1);
     const page = await readFile(folder("../../docs/cli.md"), "utf8");
     const [, sample = ""] = /```text\nwebhook {2}[^\n]*\n(.*?)```/s.exec(page) ?? [];
-    // The webhook of a stage is called by its address, so its line is another one.
+    // A stage's webhook is called by address, so its line differs from the sample.
     const [, below = ""] = /^webhook {2}[^\n]*\n(.*)/ms.exec(output) ?? [];
     assert.equal(timeless(below), timeless(sample), "what docs/cli.md shows of such a fleet");
   });
@@ -158,7 +158,7 @@ describe("the command line beside real agents", { timeout: 150_000 }, () => {
     assert.match(await readFile(report, "utf8"), /stellar\/gamma-0/);
   });
 
-  it("logs the life that the guide shows: each line of it, numbers and names aside", async () => {
+  it("logs every line that the guide shows, apart from numbers and names", async () => {
     const page = await readFile(folder("../../docs/guide.md"), "utf8");
     const [, life = ""] = /```text\n([\d:.]+ {2}agent\.started.*?)```/s.exec(page) ?? [];
     const shown = life.trim().split("\n");

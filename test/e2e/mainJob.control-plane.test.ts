@@ -30,9 +30,9 @@ describe("the main job on a real kube-apiserver", { skip: control.skip, timeout:
     directory = await mkdtemp(join(tmpdir(), "main-job-"));
     await control.namespace("unlabelled");
     const plane = new RealPlane(control, {
-      // The webhook injects in quickStart.control-plane.test.ts.
+      // quickStart.control-plane.test.ts covers injection by the webhook.
       injection: control.minor < 36 ? "webhook" : "policy",
-      // Other tests' namespaces are none of this installation's.
+      // Exclude other tests' namespaces from this installation.
       values: [`namespaceSelector.test-run=${control.prefix}`],
       close: control.close,
     });

@@ -30,23 +30,23 @@ interface ConfigMap extends KubeObject {
   readonly data?: Readonly<Record<string, string>>;
 }
 
-/** A LimitRange by which each container requests at least 200m of CPU. */
+/** A LimitRange that requires each container to request at least 200m of CPU. */
 function minimumOf(namespace: string) {
   const limits = [{ type: "Container", min: { cpu: "200m" } }];
   return { apiVersion: "v1", kind: "LimitRange", metadata: { namespace, name: "range" }, spec: { limits } };
 }
 
-// Others' policies would have the server go on watching ConfigMaps when this chart's are gone.
+// Other tests' policies would keep the server watching ConfigMaps after this chart's policies are deleted.
 const control = await useControlPlane(import.meta.url, { alone: "fresh", since: 36 });
 
 const folder = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 
-/** During each change; 5,000 by `npm run test:policy`. */
+/** Minimum number of pods to create during each change. `npm run test:policy` uses 5,000. */
 const atLeast = Number(process.env["PODS"] ?? 300);
 
 const clients = 4;
 
-/** Milliseconds that a client waits between two pods: enough for gaps to be noticed, and for others to be served. */
+/** A client's delay between pods, in milliseconds: short enough to detect gaps, long enough not to starve others. */
 const pause = 40;
 
 describe(
@@ -93,7 +93,7 @@ describe(
       return (await plane.api.createToken(account, { expirationSeconds: 3600 }, call)).token;
     }
 
-    /** The rights on which docs/policy-mode.md compares webhook and policy, as far as a stolen token has them. */
+    /** Returns a stolen token's permissions, among those that docs/policy-mode.md compares for webhook and policy. */
     async function stolenRights(): Promise<readonly string[]> {
       const group = "admissionregistration.k8s.io";
       const secret = { group: "", resource: "secrets", namespace: system, name: `${fullname}-ca` };
@@ -106,7 +106,7 @@ describe(
       return allowed.map(({ verb, resource }) => `${verb} ${resource}`);
     }
 
-    /** The server is asked as for a real creation, and stores nothing. */
+    /** Creates a pod as a server-side dry run. */
     async function createPod(): Promise<Pod> {
       const metadata = { namespace, name: `v${(created += 1)}`, labels: { [labels.nodeType]: "Validator" } };
       const resources = { requests: { cpu: "1", memory: "1Gi" }, limits: { memory: "2Gi" } };
@@ -121,7 +121,9 @@ describe(
     const levelOf = (pod: Pod): string | undefined =>
       agentsOf(pod)[0]?.env?.find(({ name }) => name === "LOG_LEVEL")?.value;
 
-    /** Creates pods until the work is done and there were enough; each has one agent, with one of these log levels. */
+    /**
+     * Creates pods until `work` is done and there are enough. Each must have one agent with one of these log levels.
+     */
     async function throughout(
       what: string,
       levels: readonly string[],
@@ -237,8 +239,8 @@ describe(
         const byPolicy = /^stellar_peer_webhook_reviews_total.*reason="already-injected"/;
         const byWebhook = /^stellar_peer_webhook_reviews_total.*reason="container",dry_run="true"/;
         await eventually("both are asked", patience, async () => (await seen(byPolicy)) > 0);
-        // An upgrade to `injection: webhook` would delete these, and have the webhook called by a Service again, which has
-        // no address here.
+        // An upgrade to `injection: webhook` would delete these. It would also route webhook calls through the Service
+        // again, which has no address here.
         const policies = await control.kubectl(["get", kinds, name, "-o", "json"]);
         await control.kubectl(["delete", kinds, name]);
         await eventually("the webhook injects", patience, async () => (await seen(byWebhook)) > 5);
@@ -274,7 +276,7 @@ describe(
       }
     });
 
-    it("a parameter that is missing is told and measured, until an upgrade brings it back", async () => {
+    it("a missing parameter is reported and measured until an upgrade restores it", async () => {
       const missing = async (): Promise<boolean> => {
         const text = await (await fetch(`${replica.probeUrl}/metrics`)).text();
         return /^stellar_peer_webhook_policy_parameter_missing\{[^}]*\} 1$/m.test(text);
@@ -282,7 +284,7 @@ describe(
       assert.equal(await missing(), false);
       await plane.api.delete(parameter(), call);
       await eventually("it is measured", patience, missing);
-      // Also after the policies were gone for a while, above.
+      // This must hold even though an earlier test deleted the policies for a while.
       await eventually("pods get none", patience, async () => agentsOf(await createPod()).length === 0);
       await helm("upgrade", "injection=policy");
       await eventually("it is there again", patience, async () => !(await missing()));

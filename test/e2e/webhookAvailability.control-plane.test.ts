@@ -24,12 +24,12 @@ const control = await useControlPlane(import.meta.url);
 
 const folder = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 
-/** In each of the graceful cases. By hand, `npm run test:availability` creates five thousand. */
+/** Minimum number of pods in each graceful case. `npm run test:availability` creates 5,000. */
 const atLeast = Number(process.env["PODS"] ?? 400);
 
 const clients = 4;
 
-/** Milliseconds that a client waits between two pods: enough for gaps to be noticed, and for others to be served. */
+/** A client's delay between pods, in milliseconds: short enough to detect gaps, long enough not to starve others. */
 const pause = 40;
 
 describe(
@@ -53,7 +53,7 @@ describe(
     let bare: string[] = [];
     const call = { signal: AbortSignal.timeout(900_000) };
 
-    /** The server is asked as for a real creation, and stores nothing. */
+    /** Creates a pod as a server-side dry run. */
     async function createPod(): Promise<void> {
       const name = `v${(created += 1)}`;
       const pod = {
@@ -66,9 +66,7 @@ describe(
       if (made.metadata.labels?.[labels.injected] !== "true") bare.push(name);
     }
 
-    /**
-     * Creates pods until the work is done and there were enough; resolves with how many, and those without an agent.
-     */
+    /** Creates pods until `work` is done and there are enough. Returns the count and the pods without an agent. */
     async function throughout(work: () => Promise<void>): Promise<{ pods: number; bare: readonly string[] }> {
       const first = created;
       bare = [];
@@ -95,7 +93,7 @@ describe(
       replicas.set(pod, replica);
       refresh();
     };
-    /** As a rolling update ends a pod: it is told to, and a second later no connection is sent to it any more. */
+    /** Stops a pod as a rolling update does: signals it, and stops routing connections to it a second later. */
     const stop = async (pod: string): Promise<void> => {
       const replica = replicas.get(pod);
       assert.ok(replica);
@@ -105,7 +103,7 @@ describe(
       refresh();
       assert.equal((await stopped).code, 0);
     };
-    /** Where the kubelet waits before it tells the process. Connections stay in use until then. */
+    /** Simulates a kubelet that waits before it signals the process. Connections stay in use until then. */
     const stopAfterWait = async (pod: string): Promise<void> => {
       const replica = replicas.get(pod);
       assert.ok(replica);
@@ -117,7 +115,7 @@ describe(
     const tell = (what: string, { pods, bare: without }: { pods: number; bare: readonly string[] }): void =>
       console.log(`${what}: ${without.length} of ${pods} pods without an agent`);
 
-    /** The bar is 5 s from now. */
+    /** Injection must resume within 5 s. */
     const injectedAgain = async (what: string): Promise<void> => {
       const since = performance.now();
       await eventually("pods are injected again", 5_000, async () => {
@@ -220,7 +218,7 @@ describe(
       const chart = folder("../../charts/stellar-peer-discovery");
       for (const level of ["debug", "info"]) {
         const values = ["--reuse-values", "--set", `webhook.logLevel=${level}`];
-        // As the chart made it; a Service has no address here.
+        // Restore the chart's original configuration. A Service has no address here.
         const restore = [
           { op: "remove", path: "/webhooks/0/clientConfig/url" },
           { op: "add", path: "/webhooks/0/clientConfig/service", value: service },
@@ -238,7 +236,7 @@ describe(
         assert.ok(killed);
         killed.process.kill("SIGKILL");
         await killed.process.exited;
-        // Until a probe has failed, connections still go there.
+        // Connections still go to the killed replica until a probe fails.
         await systemClock.sleep(2000, call.signal);
         replicas.delete("three");
         refresh();

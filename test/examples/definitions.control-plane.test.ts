@@ -20,9 +20,7 @@ describe("the StellarNodes of the examples", { skip: control.skip, timeout: 240_
   };
   let namespace = "";
 
-  /**
-   * Checked as kubectl has it checked; `unknown` says whether fields that a definition lacks are refused or dropped.
-   */
+  /** Validates as kubectl does; `unknown` selects whether unknown fields are rejected or dropped. */
   const create = async (
     group: keyof typeof groups,
     unknown: "strict" | "warn",
@@ -66,7 +64,7 @@ describe("the StellarNodes of the examples", { skip: control.skip, timeout: 240_
     await create("chart", "warn");
   });
 
-  it("lack for the generated one the three fields alone that the operator itself refuses on validators", async () => {
+  it("lack only three fields of the generated definition, which the operator itself refuses on validators", async () => {
     const missing = await create("generated", "strict").then(
       () => "",
       (error: Error) => error.message,

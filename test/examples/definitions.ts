@@ -26,7 +26,7 @@ export const gitopsDefinitions: readonly KubeObject[] = [
   definition("helm.toolkit.fluxcd.io", "v2", "HelmRelease"),
 ];
 
-/** A schema of StellarNode's spec, as far as the examples have fields of it. */
+/** A schema of StellarNode's spec, limited to the fields that the examples use. */
 interface SpecSchema {
   readonly required: readonly string[];
   readonly properties: Readonly<Record<string, unknown>>;
@@ -46,7 +46,7 @@ const podAntiAffinity = { type: "string", enum: ["Hard", "Soft", "Disabled"] };
 
 const text = { type: "string" };
 
-/** Of nodes that are no validators. */
+/** The configuration of nodes that are not validators. */
 const otherConfigs = {
   horizonConfig: {
     type: "object",
@@ -62,7 +62,7 @@ const otherConfigs = {
 
 const intOrString = { anyOf: [{ type: "integer" }, { type: "string" }], "x-kubernetes-int-or-string": true };
 
-/** The one that the operator's chart installs (Stellar-K8s 76a25f3, charts/stellar-operator/templates/crd.yaml). */
+/** The schema that the operator's chart installs (Stellar-K8s 76a25f3, charts/stellar-operator/templates/crd.yaml). */
 export const chartDefinition: SpecSchema = {
   required: ["nodeType", "network", "version"],
   properties: {
@@ -77,7 +77,7 @@ export const chartDefinition: SpecSchema = {
   },
 };
 
-/** The one that is generated from the operator's types (the same commit, config/crd/stellarnode-crd.yaml). */
+/** The schema generated from the operator's types (the same commit, config/crd/stellarnode-crd.yaml). */
 export const generatedDefinition: SpecSchema = {
   required: ["maxUnavailable", "minAvailable", "network", "nodeType", "topologySpreadConstraints", "version"],
   properties: {

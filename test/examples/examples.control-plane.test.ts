@@ -63,7 +63,8 @@ function outcome(decision: InjectionDecision): Claims["injection"] {
 }
 
 /**
- * The API server takes the patched pod, and keeps the agent where it was put. Another example may have one of its name.
+ * Checks that the API server accepts the patched pod and keeps the agent in place. Another example may have a pod with
+ * the same name.
  */
 async function createInjected(pod: KubeObject, decision: InjectionDecision): Promise<void> {
   await kubectl(["create", "-f", "-"], patchPod(pod, decision));
@@ -120,7 +121,7 @@ describe("the examples on a real API server", { skip: plane.skip, timeout: 280_0
     describe(file.slice(file.lastIndexOf("/") + 1), () => {
       it("is applied as it stands", async () => {
         await eventually("it is taken", patience, () => kubectl(["apply", "-f", file]));
-        // The controller manager's work.
+        // The controller manager normally does this.
         for (const { object } of objects.filter(({ object: one }) => one.kind === "Namespace"))
           await kubectl(["create", "serviceaccount", "default", "-n", object.metadata.name ?? ""]);
       });

@@ -29,7 +29,7 @@ function sliceOf({ metadata, spec }: Service, pod: string): KubeObject {
   return slice;
 }
 
-/** What agents make of a StellarNode with the Service that the provisioner makes for it, or of a Service with no operator. */
+/** The agents' picture for a StellarNode with its provisioned Service, or for a Service with no operator. */
 export function listingOf(object: KubeObject): Picture {
   const { name, namespace = "" } = object.metadata;
   const isNode = object.kind === "StellarNode";

@@ -18,7 +18,7 @@ type Workload = KubeObject & {
   };
 };
 
-/** As the operator makes it: Stellar-K8s, August 2026. */
+/** The operator's pod template: Stellar-K8s, August 2026. */
 function operatorTemplate({ metadata, spec }: Workload): Template {
   return {
     metadata: {
@@ -51,7 +51,7 @@ function claimedVolumes({ metadata: { name: owner = "" }, spec }: Workload): rea
   }));
 }
 
-/** The first pod that a workload's controller, or a StellarNode's operator, makes; undefined where none makes any. */
+/** The first pod that a workload's controller or a StellarNode's operator creates; undefined for other objects. */
 export function podOf(workload: Workload): KubeObject | undefined {
   const template = workload.kind === "StellarNode" ? operatorTemplate(workload) : workload.spec?.template;
   if (!template) return undefined;

@@ -4,11 +4,11 @@ import { fileURLToPath } from "node:url";
 import { parse } from "yaml";
 import type { KubeObject } from "../../lib/kube/KubeObject.ts";
 
-/** What the comment above an object of an example says becomes of it. */
+/** The outcome that an example's comment promises for the object below it. */
 export interface Claims {
   /** How its pods are injected, or the reason why they are not. */
   readonly injection: "container" | "native" | { readonly skipped: string } | undefined;
-  /** The reason why they are not on servers before 1.32. */
+  /** The reason why its pods are not injected on servers before 1.32. */
   readonly older: string | undefined;
   /** Address, such as `203.0.113.10:11625`, at which it is listed. */
   readonly address: string | undefined;
@@ -25,7 +25,7 @@ function readInjection(comment: string): Claims["injection"] {
   return comment.includes("injected as a native sidecar") ? "native" : undefined;
 }
 
-/** Reads the set phrases in which comments of the examples speak of injection and of the list. */
+/** Parses the fixed phrases about injection and the list in an example's comment. */
 function readClaims(comment: string): Claims {
   const text = comment.replaceAll(/\s+/g, " ");
   return {
@@ -45,7 +45,7 @@ interface Example {
 
 const folder = fileURLToPath(new URL("../../examples", import.meta.url));
 
-/** What stands above the object's first field. */
+/** The comment above the object's first field. */
 function commentAbove(text: string): string {
   const lines = text.trim().split("\n");
   const end = lines.findIndex((line) => !line.startsWith("#"));
@@ -55,7 +55,7 @@ function commentAbove(text: string): string {
     .join("\n");
 }
 
-/** The files that bring the namespace of another one come first. */
+/** Files that create the namespace for other files come first. */
 function compare(one: Example, other: Example): number {
   const order = ({ file }: Example): number => (basename(file) === "namespace.yaml" ? 0 : 1);
   return order(one) - order(other) || (one.file < other.file ? -1 : 1);

@@ -18,7 +18,7 @@ interface Beside {
 }
 
 interface ChartPod {
-  /** What the chart sets by itself, in a release called example. */
+  /** The chart's default labels, in a release called example. */
   readonly labels: Labels;
   readonly containers: Readonly<Record<string, Readonly<Record<string, number>>>>;
 }

@@ -102,7 +102,7 @@ describe("documents that come from outside, drawn and mutated", () => {
     const slice = objects.slice("alpha", [objects.endpoint("10.0.0.1", { pod: "alpha-0" })], {
       namespace: "stellar",
     });
-    // No two objects of one kind bear the same name.
+    // Names are unique within a kind.
     const unlike = (
       seed: unknown,
       read: (object: unknown) => { readonly namespace: string; readonly name: string } | undefined,

@@ -1,9 +1,9 @@
 import * as fc from "fast-check";
 
-/** By hand, `npm run test:fuzz` draws a hundred thousand of each. */
+/** A manual `npm run test:fuzz` generates 100,000 values per property. */
 const numRuns = Number(process.env["FUZZ"] ?? 1_500);
 
-/** Holds `check` to so many drawn values. */
+/** Runs `check` on `numRuns * share` generated values. */
 export function fuzz<T>(arbitrary: fc.Arbitrary<T>, check: (value: T) => void, share = 1): void {
   fc.assert(fc.property(arbitrary, check), { numRuns: Math.ceil(numRuns * share) });
 }
@@ -32,7 +32,7 @@ function isContainer(value: unknown): value is Record<string, Json> | Json[] {
   return typeof value === "object" && value !== null;
 }
 
-/** The value with what stands at the end of a walk through it replaced, removed or doubled. */
+/** Returns a copy in which the element at the path `walk` is replaced, removed or duplicated. */
 function mutate(value: Json, walk: readonly number[], change: Json | undefined): Json {
   if (!isContainer(value) || walk.length === 0) return change ?? null;
   const copy = structuredClone(value);
@@ -73,7 +73,7 @@ const edits: readonly Edit[] = [
   (text, at) => text.slice(0, at) + text.slice(at).replace(/"[^"]*"/, "null"),
 ];
 
-/** Real texts, cut, doubled and scratched in one to three places. */
+/** Real texts, cut, duplicated or corrupted in one to three places. */
 export function mutatedText(seeds: readonly string[]): fc.Arbitrary<string> {
   const changes = fc.array(fc.tuple(fc.constantFrom(...edits), fc.nat(100_000)), {
     minLength: 1,
@@ -86,7 +86,7 @@ export function mutatedText(seeds: readonly string[]): fc.Arbitrary<string> {
     );
 }
 
-/** Texts of JSON: these real ones, scratched as texts and as values, and any others. */
+/** JSON bodies: the seeds, mutated as text and as values, plus arbitrary JSON and strings. */
 export function bodies(seeds: readonly string[]): fc.Arbitrary<string> {
   return fc.oneof(
     mutatedText(seeds),

@@ -25,7 +25,7 @@ const peers: readonly Peer[] = [1, 2, 3].map((number) => makePeer(number));
 
 const stored = makeStored(peers, "7.4");
 
-/** As a kube-apiserver 1.37 shows one. */
+/** A Lease as kube-apiserver 1.37 returns it. */
 const lease: Lease = {
   apiVersion: "coordination.k8s.io/v1",
   kind: "Lease",

@@ -3,7 +3,7 @@ import { ApiError } from "../../lib/kube/ApiError.ts";
 import type { KubeApi } from "../../lib/kube/KubeApi.ts";
 import type { KubeObject } from "../../lib/kube/KubeObject.ts";
 
-/** As `kubectl apply` does with what `kubectl stellar-peers link` prints. */
+/** Applies the output of `kubectl stellar-peers link`, as `kubectl apply` does. */
 export async function applyLink(api: KubeApi, printed: string): Promise<void> {
   const call = { signal: AbortSignal.timeout(30_000) };
   const secret = parse(printed) as KubeObject;

@@ -1,4 +1,4 @@
-/** A table in Markdown with aligned columns, which reads well on a terminal too. The first row is its head. */
+/** A Markdown table with aligned columns, so it also reads well in a terminal. The first row is the header. */
 export function markdownTable(rows: readonly (readonly string[])[]): string {
   const [head = [], ...body] = rows;
   const widths = head.map((_, column) => Math.max(...rows.map((row) => row[column]?.length ?? 0)));

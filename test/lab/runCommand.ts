@@ -5,7 +5,7 @@ export interface CommandOptions extends Pick<ExecFileOptions, "cwd" | "env" | "t
   readonly stdin?: string;
 }
 
-/** Resolves with what the command printed; rejects with its complaint, or when it takes longer than two minutes. */
+/** Resolves with the command's output. Rejects with its error, or if it takes longer than two minutes. */
 export async function runCommand(
   [file = "", ...args]: readonly string[],
   { stdin = "", ...options }: CommandOptions = {},

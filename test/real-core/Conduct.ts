@@ -2,14 +2,14 @@ import type { Findings } from "./Findings.ts";
 import type { PrivateNetwork } from "./PrivateNetwork.ts";
 import type { Validator } from "./Validator.ts";
 
-/** What agents asked of their Cores in all scenarios together, and whether the Cores survived it. */
+/** Tracks agents' requests to their Cores across all scenarios, and whether the Cores survived them. */
 export class Conduct {
   readonly #repeated: string[] = [];
   readonly #hasty: string[] = [];
   readonly #ended: string[] = [];
   #crossed = 0;
 
-  /** To be called before the network is closed. */
+  /** Call this before closing the network. */
   async note(scenario: string, { validators }: PrivateNetwork): Promise<void> {
     for (const validator of validators) {
       const name = `${scenario} ${validator.name}`;

@@ -12,9 +12,7 @@ export interface Sighting extends CoreSight {
 /** Milliseconds that Core may take to answer. */
 const patience = 2_000;
 
-/**
- * Looks at a Core again and again, past the recorder, and keeps what it saw. A Core that stands still is left alone.
- */
+/** Polls a Core, bypassing the recorder, and keeps the results. Skips a paused Core. */
 export class CoreWatch {
   readonly sightings: Sighting[] = [];
   readonly #core: RealCore;
@@ -25,13 +23,13 @@ export class CoreWatch {
     this.#interval = interval;
   }
 
-  /** The last sighting since then; undefined when there is none, or Core did not answer when last asked. */
+  /** The latest sighting at or after `since`; undefined if there is none or Core is not active. */
   last(since = -Infinity): Sighting | undefined {
     const sighting = this.sightings.at(-1);
     return sighting && sighting.at >= since && this.#core.active ? sighting : undefined;
   }
 
-  /** The first one since then of which this is true. */
+  /** The first matching sighting at or after `since`. */
   first(since: number, wanted: (sighting: Sighting) => boolean): Sighting | undefined {
     return this.sightings.find((sighting) => sighting.at >= since && wanted(sighting));
   }
@@ -47,7 +45,7 @@ export class CoreWatch {
   async #look(): Promise<void> {
     const info = await this.#core.info(patience);
     const connected = await this.#core.connected(patience);
-    // Booting, it says nothing of itself yet.
+    // A booting Core reports no state yet.
     if (info.state !== "") this.sightings.push({ at: performance.now(), ...info, connected });
   }
 }

@@ -1,11 +1,11 @@
 import { markdownTable } from "../lab/markdownTable.ts";
 
-/** One thing that a scenario measured or judged: a row of the table. */
+/** One measurement or check of a scenario: a row of the table. */
 export interface Finding {
   readonly scenario: string;
   readonly measured: string;
   readonly figure: string;
-  /** What the figure must be; empty where it is only told. */
+  /** The requirement for the figure; empty if the figure is only informational. */
   readonly bar: string;
   readonly held: boolean;
 }
@@ -16,7 +16,7 @@ function inSeconds(milliseconds: number): string {
   return `${(milliseconds / 1_000).toFixed(1)} s`;
 }
 
-/** What one scenario found. */
+/** The findings of one scenario. */
 export class Findings {
   readonly all: Finding[] = [];
   readonly #scenario: string;
@@ -27,17 +27,17 @@ export class Findings {
     this.#say = say;
   }
 
-  /** A figure that is neither good nor bad. */
+  /** Records an informational figure. */
   tell(measured: string, figure: string | number): void {
     this.#add(measured, String(figure), "", true);
   }
 
-  /** Undefined: it has not happened. */
+  /** `undefined` means that the event has not happened. */
   tellTime(measured: string, milliseconds: number | undefined): void {
     this.tell(measured, milliseconds === undefined ? "not yet" : inSeconds(milliseconds));
   }
 
-  /** Both in milliseconds. */
+  /** The figure and the bar are in milliseconds. */
   within(measured: string, milliseconds: number, bar: number): void {
     this.#add(measured, inSeconds(milliseconds), `${bar / 1_000} s at most`, milliseconds <= bar);
   }
@@ -50,7 +50,7 @@ export class Findings {
     this.#add(measured, figure, bar, held);
   }
 
-  /** That there is none of these; those that there are, are told. */
+  /** Checks that `found` is empty, and otherwise lists its first entries. */
   none(measured: string, found: readonly string[]): void {
     const more = found.length > maxListed ? ` and ${found.length - maxListed} more` : "";
     const figure = found.length === 0 ? "none" : `${found.slice(0, maxListed).join("; ")}${more}`;

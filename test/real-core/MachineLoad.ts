@@ -1,6 +1,6 @@
 import { readFile } from "node:fs/promises";
 
-/** Microseconds in which some process waited for a CPU; undefined where the kernel does not say (Linux 4.20, PSI). */
+/** Microseconds in which some process waited for a CPU; undefined if the kernel lacks PSI (Linux 4.20). */
 async function readWaited(): Promise<number | undefined> {
   const text = await readFile("/proc/pressure/cpu", "utf8").catch(() => "");
   const total = /^some .*total=(\d+)$/m.exec(text)?.[1];
@@ -21,7 +21,7 @@ export class MachineLoad {
     return new MachineLoad(await readWaited());
   }
 
-  /** Since it was measured. */
+  /** Describes the load since `measure` was called. */
   async describe(): Promise<string> {
     const microseconds = (performance.now() - this.#since) * 1_000;
     const percent = (part: number): string => `${Math.round((100 * part) / microseconds)} %`;

@@ -4,11 +4,11 @@ import type { Validator } from "./Validator.ts";
 
 interface Node {
   readonly address: string;
-  /** Addresses of those that it is connected to. */
+  /** Addresses of its connected peers. */
   readonly connected: readonly string[];
 }
 
-/** The parts into which a network falls, each as the addresses in it. A connection counts when either side shows it. */
+/** Returns a network's connected components as lists of addresses. A connection counts if either side reports it. */
 export function findComponents(nodes: readonly Node[]): readonly (readonly string[])[] {
   const neighbours = new Map(nodes.map(({ address }) => [address, new Set<string>()]));
   for (const { address, connected } of nodes)
@@ -25,7 +25,7 @@ export function findComponents(nodes: readonly Node[]): readonly (readonly strin
   return nodes.map(({ address }) => reach(address)).filter((component) => component.length > 0);
 }
 
-/** What can be said of some of a network's validators, as last seen or since a moment. */
+/** Queries some of a network's validators for their latest state, or for events since a given time. */
 export class NetworkView {
   readonly #network: PrivateNetwork;
   readonly validators: readonly Validator[];
@@ -35,7 +35,7 @@ export class NetworkView {
     this.validators = validators;
   }
 
-  /** How many parts these fall into, as seen since then; the unseen stand alone. */
+  /** The connected components, from sightings after `since`. An unseen validator reports no connections. */
   components(since: number): readonly (readonly string[])[] {
     return findComponents(
       this.validators.map((validator) => ({
@@ -45,7 +45,7 @@ export class NetworkView {
     );
   }
 
-  /** Pairs of these that are connected. */
+  /** The number of connected pairs. */
   connections(): number {
     const addresses = new Set(this.validators.map(({ core }) => core.address));
     const ends = this.validators.flatMap((validator) =>
@@ -54,7 +54,7 @@ export class NetworkView {
     return ends.length / 2;
   }
 
-  /** Those of them that were connected to all others when last seen, since then. */
+  /** Validators that were connected to all others in their latest sighting after `since`. */
   meshed(since: number): readonly Validator[] {
     const addresses = this.validators.map(({ core }) => core.address);
     return this.validators.filter((validator) => {
@@ -63,7 +63,7 @@ export class NetworkView {
     });
   }
 
-  /** Those of them that have closed a ledger which none of them had when first seen since then. */
+  /** Validators that have closed a ledger that no validator had in its first sighting after `since`. */
   closing(since: number): readonly Validator[] {
     const watches = this.validators.map((validator) => this.#network.watch(validator));
     const before = Math.max(...watches.map((watch) => watch.first(since, () => true)?.ledger ?? Infinity));
@@ -72,19 +72,19 @@ export class NetworkView {
     );
   }
 
-  /** Those whose agents have called their Core healthy since then. */
+  /** Validators whose agents reported a healthy Core after `since`. */
   healthy(since: number): readonly Validator[] {
     return this.validators.filter(({ log }) => log.about("core.healthy", since).length > 0);
   }
 
-  /** The highest number that any of them has. */
+  /** The highest ledger number of any validator. */
   get ledger(): number {
     return Math.max(
       ...this.validators.map((validator) => this.#network.watch(validator).sightings.at(-1)?.ledger ?? 0),
     );
   }
 
-  /** The greatest age of a last ledger, in seconds, as seen of any of them since then. */
+  /** The maximum age of any validator's last ledger in sightings after `since`, in seconds. */
   oldest(since: number): number {
     const sightings = this.validators.flatMap((validator) => this.#network.watch(validator).sightings);
     return Math.max(
@@ -92,20 +92,20 @@ export class NetworkView {
     );
   }
 
-  /** Whose agent called its Core unhealthy since then, and why, each time. */
+  /** The validator and the reason for each report of an unhealthy Core after `since`. */
   unhealthy(since: number): readonly string[] {
     return this.validators.flatMap(({ log, name }) =>
       log.about("core.unhealthy", since).map(({ reason }) => `${name}, ${String(reason)}`),
     );
   }
 
-  /** Milliseconds from then until an agent published a list; undefined while none has. */
+  /** Milliseconds from `since` until an agent published a list; undefined if none has. */
   publishedAfter(since: number): number | undefined {
     const lines = this.validators.flatMap(({ log }) => log.about("peers.published", since));
     return earliest(lines, since);
   }
 
-  /** Milliseconds from then until a Core was asked to dial; undefined while none was. */
+  /** Milliseconds from `since` until a Core was asked to dial; undefined if none was. */
   dialedAfter(since: number): number | undefined {
     return earliest(this.#requests("/connect", since), since);
   }
@@ -114,7 +114,7 @@ export class NetworkView {
     return this.#requests("config-reload", since).length;
   }
 
-  /** Of anybody, or of this address. */
+  /** Counts dials to `address`, or all dials by default. */
   dials(since: number, address = ""): number {
     const query = address === "" ? "" : `?peer=${address.replace(":", "&port=")}`;
     return this.#requests(`/connect${query}`, since).length;

@@ -14,7 +14,7 @@ import { CoreWatch } from "./CoreWatch.ts";
 import { MountedLists } from "../lab/stage/MountedLists.ts";
 import { Validator } from "./Validator.ts";
 
-/** Something at a listed address that accepts connections and never says a word. */
+/** A listed peer that accepts connections and never sends anything. */
 class SilentPeer {
   readonly port: number;
   readonly #server: Server;
@@ -58,11 +58,11 @@ class SilentPeer {
 export interface PrivateNetworkOptions {
   readonly binary: string;
   readonly directory: string;
-  /** The validators whose Cores have to agree, as many of them as Core's default asks for. */
+  /** The members of the quorum set. It uses Core's default threshold. */
   readonly quorum: readonly string[];
-  /** Whether config-reloads are accepted in Core's place; otherwise they meet Core's own 404. */
+  /** Whether config-reloads are accepted on Core's behalf. Otherwise they get Core's own 404. */
   readonly acceptsReloads: boolean;
-  /** Ledgers whose consensus a Core can tell others of: 100 unless told otherwise. */
+  /** Number of ledgers whose consensus a Core can share with peers. Defaults to 100. */
   readonly remembers?: number;
 }
 
@@ -77,7 +77,7 @@ export interface Start {
 /** Core's default (Config::loadQset in src/main/Config.cpp, v27.1.0): 9 of 12, 3 of 4, 3 of 3. */
 const thresholdPercent = 67;
 
-/** Milliseconds between two looks at one Core. */
+/** Poll interval for each Core, in milliseconds. */
 const lookEvery = 250;
 
 const namespace = "val";
@@ -89,8 +89,8 @@ function call(): { readonly signal: AbortSignal } {
 }
 
 /**
- * Real Cores on the loopback interface with agents beside them, on an API in memory that lists them, as operator and
- * provisioner would. Peers differ by their ports.
+ * Real Cores and their agents on the loopback interface. An in-memory API lists them, as the operator and the
+ * provisioner would. Each peer has its own port.
  */
 export class PrivateNetwork {
   readonly api = new MemoryApi({ clock: systemClock });
@@ -117,7 +117,7 @@ export class PrivateNetwork {
     return network;
   }
 
-  /** One more validator, with an empty database; it neither runs nor is listed yet. */
+  /** Adds a validator with an empty database, without starting or listing it. */
   async add(name: string, passphrase?: string): Promise<Validator> {
     const core = await this.#cores.create(`${name}-0`, passphrase);
     const directory = join(this.#directory, `${name}-0`);
@@ -131,20 +131,20 @@ export class PrivateNetwork {
     return validator;
   }
 
-  /** What is seen of a validator's Core. */
+  /** Returns the watch on a validator's Core. */
   watch(validator: Validator): CoreWatch {
     const watch = this.#watches.get(validator);
     if (!watch) throw new Error(`${validator.name} is of another network`);
     return watch;
   }
 
-  /** Lists them where they are now, and starts Cores and agents, all at once. */
+  /** Lists the validators at their current addresses, and starts all their Cores and agents at once. */
   async start(validators: readonly Validator[]): Promise<Start> {
     for (const validator of validators) await this.list(validator);
     return this.startUnlisted(validators);
   }
 
-  /** Of 127.0.0.0/8, where Core listens everywhere. Its own calls come from 127.0.0.1. */
+  /** `ip` is in 127.0.0.0/8, where Core listens on every address. Its outbound connections come from 127.0.0.1. */
   async list({ core, name, pod }: Validator, ip?: string): Promise<void> {
     await this.#list(name, core.peerPort, pod, ip);
   }
@@ -159,7 +159,7 @@ export class PrivateNetwork {
     return { at, answered: performance.now() };
   }
 
-  /** Lists one that accepts connections and says nothing. */
+  /** Lists a peer that accepts connections and sends nothing. */
   async addSilent(name: string): Promise<SilentPeer> {
     const peer = await SilentPeer.open();
     this.silent.push(peer);
@@ -174,7 +174,7 @@ export class PrivateNetwork {
     await Promise.allSettled([...stops, ...closes, ...this.#loops]);
   }
 
-  /** As the operator does: a StellarNode, and the slice of its Service, which has another port when Core moved. */
+  /** Creates a StellarNode and its Service's slice, as the operator does. Updates the port if Core has moved. */
   async #list(name: string, port: number, pod: string, ip = "127.0.0.1"): Promise<void> {
     const ports = [{ name: "peer", port, protocol: "TCP" }];
     const object = slice(name, [endpoint(ip, { pod, ready: false })], { ports });

@@ -6,9 +6,9 @@ import { Story } from "./Story.ts";
 import type { Validator } from "./Validator.ts";
 
 export interface SceneOptions {
-  /** Of the scenario that is played. */
+  /** The scenario's name. */
   readonly name: string;
-  /** A stellar-core. */
+  /** Path to stellar-core. */
   readonly binary: string;
   readonly directory: string;
   readonly write: (line: string) => void;
@@ -16,14 +16,14 @@ export interface SceneOptions {
 }
 
 interface NetworkShape extends Pick<PrivateNetworkOptions, "acceptsReloads" | "remembers"> {
-  /** Validators, all of the quorum. */
+  /** Number of validators. All are in the quorum set. */
   readonly count: number;
 }
 
 /** Milliseconds. */
 const healthyWithin = 120_000;
 
-/** What every scenario does: it opens a network, starts Cores, and waits for what comes of it. */
+/** Steps that all scenarios share: opening a network, starting Cores, and waiting for the result. */
 export class Scene {
   readonly story: Story;
   readonly find: Findings;
@@ -67,7 +67,7 @@ export class Scene {
     return start;
   }
 
-  /** Resolves once all agents have called their Cores healthy since then. */
+  /** Resolves once every agent has reported a healthy Core after `since`. */
   async healthy(view: NetworkView, since: number): Promise<void> {
     const count = view.validators.length;
     await this.story.until(
@@ -78,7 +78,7 @@ export class Scene {
     );
   }
 
-  /** Keeps what was asked of the Cores, and leaves no process behind. */
+  /** Records the requests to the Cores and stops all processes. */
   async close(conduct: Conduct): Promise<void> {
     for (const network of this.#networks) {
       await conduct.note(this.#options.name, network);

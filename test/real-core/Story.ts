@@ -1,11 +1,11 @@
 import { setTimeout as delay } from "node:timers/promises";
 
-/** Milliseconds of silence that a person bears, and then between two lines. */
+/** Milliseconds before the first progress line, and between later lines. */
 const patience = 2_000;
 const lineEvery = 10_000;
 const lookEvery = 50;
 
-/** Tells a person what a scenario does, and what it waits for when that takes more than two seconds. */
+/** Prints a scenario's steps, and any wait that takes more than two seconds. */
 export class Story {
   readonly #write: (line: string) => void;
   readonly #signal: AbortSignal;
@@ -22,8 +22,8 @@ export class Story {
   };
 
   /**
-   * Resolves with what `look` gives as soon as that is neither undefined nor false; rejects once `within` milliseconds
-   * have passed, or the run is interrupted. `progress`: how far it is.
+   * Resolves with the first result of `look` that is neither undefined nor false. Rejects after `within` milliseconds,
+   * or if the run is interrupted. `progress` supplies text for progress lines.
    */
   async until<T>(
     what: string,
@@ -43,13 +43,13 @@ export class Story {
     }
   }
 
-  /** Goes on for so many milliseconds. */
+  /** Waits for the given time. */
   async pass(what: string, milliseconds: number): Promise<void> {
     const end = performance.now() + milliseconds;
     await this.until(what, milliseconds + patience, () => performance.now() >= end);
   }
 
-  /** Does something that may take more than two seconds. */
+  /** Runs `act`, and prints progress if it takes more than two seconds. */
   async during<T>(what: string, act: () => Promise<T>, progress: () => string = () => ""): Promise<T> {
     const waited = this.#waiting(what, progress);
     const ticking = setInterval(waited, lookEvery);

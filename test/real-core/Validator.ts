@@ -63,7 +63,7 @@ class TimedLog implements Log {
     this.#keep("error", fields, message);
   }
 
-  /** Lines about one event, said since then. */
+  /** Lines about one event, logged at or after `since`. */
   about(event: string, since = -Infinity): readonly TimedLine[] {
     return this.lines.filter((line) => line.event === event && line.at >= since);
   }
@@ -74,7 +74,7 @@ class TimedLog implements Log {
 }
 
 interface ValidatorOptions {
-  /** Of its StellarNode. */
+  /** The name of its StellarNode. */
   readonly name: string;
   readonly namespace: string;
   readonly api: KubeApi;
@@ -87,7 +87,7 @@ interface ValidatorOptions {
 export class Validator {
   readonly name: string;
   readonly core: RealCore;
-  /** Of all its agents, one after the other. */
+  /** The combined log of its successive agents. */
   readonly log = new TimedLog();
   readonly mount: MountedConfigMap;
   readonly #options: ValidatorOptions;
@@ -126,7 +126,7 @@ export class Validator {
     });
   }
 
-  /** What its agent says of its peers. */
+  /** The status of its peers, as its agent reports it. */
   get peers(): readonly PeerStatus[] {
     return this.#agent?.status().apply.peers ?? [];
   }
@@ -137,14 +137,14 @@ export class Validator {
     return seen !== undefined && seen !== null && seen === this.#agent?.confirmed();
   }
 
-  /** Ends the agent without a word to the API, and Core as the kubelet does. */
+  /** Kills the agent without any further API call, and stops Core as the kubelet does. */
   async crash(): Promise<void> {
     const agent = this.#agent;
     this.#agent = undefined;
     await Promise.all([agent?.crash(), this.core.stop()]);
   }
 
-  /** Ends both in good order, and leaves the agent's log behind. */
+  /** Stops the agent and Core gracefully, and saves the agent's log. */
   async stop(): Promise<void> {
     const agent = this.#agent;
     this.#agent = undefined;

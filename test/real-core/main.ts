@@ -8,9 +8,7 @@ import { MachineLoad } from "./MachineLoad.ts";
 import { scenarios } from "./scenarios.ts";
 import { type Scenario, Scene, type SceneOptions } from "./Scene.ts";
 
-/**
- * `npm run test:core`: agents beside real Cores, where there is a stellar-core to be had.
- */
+/** `npm run test:core`: runs agents with real Cores, if stellar-core is available. */
 
 const list = scenarios.map(({ name, title }) => `  ${name.padEnd(17)} ${title}`).join("\n");
 
@@ -49,7 +47,7 @@ function readOptions(): Options | string {
   }
 }
 
-/** Plays one scenario to its end, however it ends. */
+/** Runs one scenario and returns its findings, even if it fails. */
 async function playOne(
   { play, title }: Scenario,
   conduct: Conduct,
@@ -67,7 +65,7 @@ async function playOne(
   return scene.find.all;
 }
 
-/** Plays these scenarios, one at a time, and judges what agents asked of Cores in all of them. */
+/** Runs the scenarios one at a time, then checks the agents' requests to Cores across all of them. */
 async function playAll(
   chosen: readonly Scenario[],
   options: Omit<SceneOptions, "name">,
@@ -91,7 +89,7 @@ async function playAll(
   return [...findings, ...all.all];
 }
 
-/** Aborts at the first SIGINT or SIGTERM. At the second the process ends at once; Cores are killed all the same. */
+/** Aborts on the first SIGINT or SIGTERM. On the second, the process exits immediately but still kills the Cores. */
 function interruption(): AbortSignal {
   const controller = new AbortController();
   for (const name of ["SIGINT", "SIGTERM"] as const)

@@ -22,7 +22,7 @@ it("findings become a table with a verdict where something was asked for", () =>
   assert.deepEqual(said.slice(1, 3), ["connections: 48", "DOES NOT HOLD: config-reloads: 2 (1)"]);
 });
 
-it("what was found though there should be none is told, the first three", () => {
+it("the first three unexpected items are listed", () => {
   const findings = new Findings("s", () => undefined);
   findings.none("complaints", ["a", "b", "c", "d", "e"]);
   findings.failed(new Error("not within 5 ms:\n  a Core answers"));

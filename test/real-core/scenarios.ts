@@ -6,7 +6,7 @@ import { silentPeers, wrongPassphrase } from "./scenarios/strangers.ts";
 import { takenSlots } from "./scenarios/takenSlots.ts";
 import type { Scenario } from "./Scene.ts";
 
-/** All of them, in the order in which they are played. */
+/** All scenarios, in the order in which they run. */
 export const scenarios: readonly Scenario[] = [
   birth,
   outageOfAll,

@@ -3,7 +3,7 @@ import type { Clock } from "../../lib/runtime/Clock.ts";
 import type { SeededRandom } from "./SeededRandom.ts";
 import { fairWeather, type Weather } from "./Weather.ts";
 
-/** Errors with which a server answers, having done nothing. */
+/** Errors that the server returns without processing the request. */
 const answers = [
   [500, "InternalError"],
   [503, "ServiceUnavailable"],
@@ -18,7 +18,7 @@ const answers = [
   [502, "BadGateway"],
 ] as const;
 
-/** The way between one process and the API server, as calls and watches of one kind of object find it. */
+/** The network path between one process and the API server. Its behavior can vary by kind of object. */
 export class ApiLine {
   weather: Weather = fairWeather;
   readonly #clock: Clock;
@@ -33,7 +33,7 @@ export class ApiLine {
     return this.#clock;
   }
 
-  /** The weather that this kind of object meets. */
+  /** The weather that applies to this kind of object. */
   weatherFor(kind: string): Weather {
     const { only = kind } = this.weather;
     return only === kind ? this.weather : fairWeather;
@@ -47,13 +47,13 @@ export class ApiLine {
     return this.#random.integer(low, high);
   }
 
-  /** True when nothing more is heard of what is under way. */
+  /** True if the call or watch in progress hangs. */
   hangs(kind: string): boolean {
     const { hangs, partition } = this.weatherFor(kind);
     return partition === "hung" || this.#random.chance(hangs);
   }
 
-  /** An answer of the server's. */
+  /** A random error response from the server. */
   error(): ApiError {
     const [status, reason] = this.#random.pick(answers);
     const retryAfter = status === 429 ? { retryAfter: 1000 * this.#random.integer(1, 5) } : {};
@@ -64,7 +64,7 @@ export class ApiLine {
     return new ApiError({ status: 0, reason: "ConnectionFailed", message: "simulated" });
   }
 
-  /** Nothing comes, until the caller has had enough. */
+  /** Hangs until the caller times out. */
   async hang(milliseconds: number, signal: AbortSignal): Promise<never> {
     await this.#clock.sleep(Math.max(0, milliseconds), signal);
     throw new ApiError({ status: 0, reason: "Timeout", message: "simulated" });
@@ -75,8 +75,8 @@ export class ApiLine {
   }
 
   /**
-   * Events of one watch come one after the other: short ways, so that delays do not add up to minutes. Without latency
-   * they come in one go, as those of a rollout do.
+   * Delays a watch event. Events arrive in sequence, so each delay is capped to keep the total from reaching minutes.
+   * Without latency they arrive in a burst, as in a rollout.
    */
   async follow(kind: string, signal: AbortSignal): Promise<void> {
     const { latency } = this.weatherFor(kind);

@@ -6,14 +6,14 @@ import type { Truth } from "./Truth.ts";
 export interface CoreRulesOptions {
   readonly rules: Rules;
   readonly truth: Truth;
-  /** Every Core that there ever was, by its address. */
+  /** Every past and present Core, by address. */
   readonly cores: ReadonlyMap<string, CoreModel>;
 }
 
-/** Milliseconds from the look at Core's peers to a dial, while the process runs. */
+/** Milliseconds between reading Core's peers and dialing, unless the process is paused. */
 const haste = 1_000;
 
-/** The network that the Core named when it was last asked. */
+/** The network that Core last reported. */
 function saidNetwork(core: CoreModel): string | undefined {
   return core.requests.findLast(({ target }) => target === "/info")?.passphrase;
 }
@@ -25,7 +25,7 @@ function shownSince(connection: FakeConnection | PendingConnection): number {
     : connection.begunAt;
 }
 
-/** What must hold whenever an agent has its Core do something. */
+/** Invariants for every command that an agent sends to its Core. */
 export class CoreRules {
   readonly #options: CoreRulesOptions;
 
@@ -33,7 +33,7 @@ export class CoreRules {
     this.#options = options;
   }
 
-  /** The Core is about to be asked to connect. `fresh`: its agent's own picture is. */
+  /** Called before a connect request. `fresh`: whether the agent's picture is fresh. */
   connecting(who: string, core: CoreModel, own: ReadonlySet<string>, address: string, fresh: boolean): void {
     const { cores, rules, truth } = this.#options;
     const other = cores.get(address);
@@ -44,7 +44,7 @@ export class CoreRules {
     this.#checkConnected(who, core, address);
   }
 
-  /** The Core is about to be asked to reload. */
+  /** Called before a reload request. */
   reloading(who: string, core: CoreModel): void {
     const { rules } = this.#options;
     const looks = core.requests.filter(({ target }) => target === "/info").slice(-2);

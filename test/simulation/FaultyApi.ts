@@ -5,7 +5,7 @@ import { NestedAbort } from "../../lib/runtime/NestedAbort.ts";
 import { type ApiCall, InterceptedApi, type MakeCall, type Reads } from "../lab/InterceptedApi.ts";
 import type { ApiLine } from "./ApiLine.ts";
 
-/** One watch over a line on which things go wrong. */
+/** One watch over a faulty connection. */
 class FaultyWatch {
   readonly #line: ApiLine;
   readonly #kind: string;
@@ -46,7 +46,7 @@ class FaultyWatch {
     }
   }
 
-  /** As a watch tells that it could not be opened, or broke. */
+  /** The event for a watch that failed to open or broke. */
   ended<T extends KubeObject>(error: unknown): WatchEvent<T> {
     if (this.#options.signal.aborted) return { type: "ENDED", end: { reason: "aborted" } };
     if (error instanceof ApiError) return { type: "ENDED", end: { reason: "failed", error } };
@@ -71,7 +71,7 @@ class FaultyWatch {
     }
   }
 
-  /** What the caller sees of a dead watch: nothing more, until its patience ends. */
+  /** Simulates a dead watch: the caller receives nothing until `maxSilence` expires. */
   async #silence<T extends KubeObject>(heardAt: number): Promise<WatchEvent<T>> {
     const { maxSilence, signal } = this.#options;
     const { clock } = this.#line;
@@ -87,19 +87,19 @@ class FaultyWatch {
 export interface FaultyApiOptions {
   readonly api: KubeApi;
   readonly line: ApiLine;
-  /** The server as it was so many milliseconds ago. */
+  /** The server's state `milliseconds` ago. */
   readonly past: (milliseconds: number) => Reads;
-  /** Does something in so many milliseconds of true time, whatever becomes of the process. */
+  /** Runs `action` after `milliseconds` of true time, regardless of what happens to the process. */
   readonly later: (milliseconds: number, action: () => void) => void;
 }
 
 const defaultDeadline = 10_000;
 
-/** Milliseconds by which a read may be behind, and by which a write may arrive after its caller gave up. */
+/** In milliseconds: how stale a read can be, and how late a write can arrive after its caller gave up. */
 const stalest = 5_000;
 const latest = 20_000;
 
-/** One process's connection to the API server, with all that goes wrong on it. */
+/** One process's connection to the API server, with injected faults. */
 export class FaultyApi extends InterceptedApi {
   readonly #options: FaultyApiOptions;
   readonly #line: ApiLine;
@@ -111,7 +111,7 @@ export class FaultyApi extends InterceptedApi {
     this.#line = options.line;
   }
 
-  /** Ends the watches of a process that has ended. */
+  /** Closes the watches of a process that has exited. */
   close(): void {
     for (const life of this.#watches) life.abort();
   }

@@ -4,7 +4,7 @@ import type { CoreInfo } from "../../lib/contract/AgentStatus.ts";
 import type { Clock } from "../../lib/runtime/Clock.ts";
 import type { SeededRandom } from "./SeededRandom.ts";
 
-/** Milliseconds that a message to a Core which is well is under way, at most. */
+/** Maximum latency of a message to a Core without faults, in milliseconds. */
 export const promptCore = 10;
 
 const deadline = 5_000;
@@ -13,14 +13,14 @@ interface FaultyCoreOptions {
   readonly core: CoreApi;
   readonly clock: Clock;
   readonly random: SeededRandom;
-  /** Milliseconds that a message is under way, at most. */
+  /** Maximum message latency, in milliseconds. */
   readonly latency: () => number;
-  /** Before each request that changes something. */
+  /** Called before each mutating request. */
   readonly onConnect: (address: string) => void;
   readonly onReload: () => void;
 }
 
-/** A process's way to its Core: requests and answers take time, and one that hangs takes until the deadline. */
+/** A process's connection to its Core. Requests and responses take time; a hung request lasts until the deadline. */
 export class FaultyCore implements CoreApi {
   readonly #options: FaultyCoreOptions;
 

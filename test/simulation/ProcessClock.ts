@@ -3,7 +3,9 @@ import type { SimulatedTime } from "./SimulatedTime.ts";
 
 const sleeping = Symbol("sleeping");
 
-/** Called when the signal aborts. One listener for all who ever sleep under it: Node's cost more than a sleep. */
+/**
+ * Callbacks to run when the signal aborts. They share one listener, because a Node listener costs more than a sleep.
+ */
 function sleepersUnder(signal: AbortSignal & { [sleeping]?: Set<() => void> }): Set<() => void> {
   if (signal[sleeping]) return signal[sleeping];
   const sleepers = new Set<() => void>();
@@ -76,7 +78,7 @@ export class ProcessClock implements Clock {
     for (const wake of this.#held.splice(0)) wake();
   }
 
-  /** Nothing that it waits for ever comes. */
+  /** Pending timers never fire after this. */
   kill(): void {
     this.#dead = true;
     this.#held.length = 0;
@@ -86,18 +88,18 @@ export class ProcessClock implements Clock {
     return this.#paused;
   }
 
-  /** True when the process stood still at some moment of the last `milliseconds`. */
+  /** True if the process was paused at any time in the last `milliseconds`. */
   stoodStill(milliseconds: number): boolean {
     return this.#paused || this.#resumedAt >= this.#time.now() - milliseconds;
   }
 
-  /** How long it last stood still, in milliseconds. */
+  /** Duration of the last pause, in milliseconds. */
   get lastPause(): number {
     if (this.#pausedAt === -Infinity) return 0;
     return (this.#paused ? this.#time.now() : this.#resumedAt) - this.#pausedAt;
   }
 
-  /** Does this now, or when the process goes on. */
+  /** Calls `wake` now, or when the process resumes. */
   whenRunning(wake: () => void): void {
     if (this.#dead) return;
     if (this.#paused) this.#held.push(wake);

@@ -18,10 +18,10 @@ export interface StoredList extends KubeObject {
   readonly data?: Readonly<Record<string, string>>;
 }
 
-/** Milliseconds for which a picture may be published, the way of a request, and drifting clocks. */
+/** Milliseconds for which a picture may be published, plus request latency and clock drift. */
 const staleness = 100_000;
 
-/** Milliseconds before a write when the first of two looks at a list that shrank was, at the latest. */
+/** A shrunken list is checked twice. The first check precedes the write by at least this many milliseconds. */
 const firstLook = 25_000;
 
 function peersOf(list: StoredList | undefined): readonly Peer[] | undefined {
@@ -29,30 +29,30 @@ function peersOf(list: StoredList | undefined): readonly Peer[] | undefined {
   return parsed.ok ? parsed.document.peers : undefined;
 }
 
-/** What must hold at every write of the list, under all faults. */
+/** Invariants for every write of the list, under all faults. */
 export class Rules {
   readonly violations: string[] = [];
   readonly #truth: Truth;
   readonly #trace: Trace;
   readonly #namespaces: readonly string[];
   readonly #now: () => number;
-  /** What the shared list has been, as texts, and until when. */
+  /** Each serialized content that the shared list has had, and when it was replaced. */
   readonly #contents = new Map<string, number>();
   #stored: string | undefined;
-  /** People have edited or deleted the list or the Lease since the last publication: revisions may come again. */
+  /** True if a user edited or deleted the list or the Lease since the last publication. Revisions may then repeat. */
   #touched = false;
   readonly #writers = new Map<number, string>();
   #highest: Revision = { epoch: 0, sequence: 0 };
   readonly #touchedCopies = new Set<string>();
-  /** How often revisions have started over: after an edit by people, or when a deleted list was replaced. */
+  /** How often revisions have started over: after a user's edit, or when a deleted list was replaced. */
   #series = 0;
-  /** By revision: the last series in which it was the list's. */
+  /** By revision: the last series in which the list had that revision. */
   readonly #seriesOf = new Map<string, number>();
   /** By namespace: the series of its copy. */
   readonly #copied = new Map<string, number>();
   #publications = 0;
 
-  /** `namespaces`: those with a copy of the list. */
+  /** `namespaces`: the namespaces with a copy of the list. */
   constructor(truth: Truth, trace: Trace, namespaces: readonly string[], now: () => number) {
     this.#now = now;
     this.#namespaces = namespaces;
@@ -74,19 +74,19 @@ export class Rules {
     this.#touchedCopies.add(namespace);
   }
 
-  /** People have edited or deleted the shared list, or deleted the Lease. */
+  /** Records that a user edited or deleted the shared list, or deleted the Lease. */
   touched(): void {
     this.#touched = true;
   }
 
-  /** The shared list has this content now. */
+  /** Records the shared list's current content. */
   stored({ data }: StoredList): void {
     if (this.#stored !== undefined) this.#contents.set(this.#stored, this.#now());
     this.#stored = JSON.stringify(data);
     this.#contents.set(this.#stored, Infinity);
   }
 
-  /** An agent's write took place. */
+  /** Checks an agent's successful write. */
   published(writer: string, clock: ProcessClock, before: StoredList | undefined, after: StoredList): void {
     this.#publications += 1;
     this.stored(after);
@@ -103,7 +103,7 @@ export class Rules {
     this.#checkRendering(writer, after, peers);
   }
 
-  /** What an agent sees has lost these entries, each without its network. */
+  /** Checks entries that disappeared from an agent's picture. The entries omit the network. */
   unseen(who: string, clock: ProcessClock, removed: readonly string[]): void {
     const allowed = this.#allowed(clock);
     for (const entry of this.#truth.current)
@@ -111,7 +111,7 @@ export class Rules {
         this.violated(`${who} does not see ${entry} any more, which was there all the time`);
   }
 
-  /** The provisioner's write of the list or of a copy took place. */
+  /** Checks the provisioner's successful write of the list or a copy. */
   provisioned(writer: string, before: StoredList | undefined, after: StoredList): void {
     const { namespace = "" } = after.metadata;
     const revision = parseRevision(after.data?.[configMapKeys.revision] ?? "");
@@ -121,7 +121,7 @@ export class Rules {
     );
     const content = JSON.stringify(after.data);
     const known = this.#now() - (this.#contents.get(content) ?? -Infinity) <= staleness;
-    // A list that was deleted comes back as it stood in whatever is left of it.
+    // A deleted list is restored from whatever content survives.
     const remade =
       namespace === names.namespace && !before && (this.#contents.has(content) || this.#noCopyLeft());
     if (namespace !== names.namespace) this.#touchedCopies.delete(namespace);
@@ -147,7 +147,7 @@ export class Rules {
     return this.#namespaces.every((namespace) => this.#touchedCopies.has(namespace));
   }
 
-  /** Revisions of one epoch are one writer's and grow, as long as people leave list and Lease alone. */
+  /** Each epoch has one writer and increasing revisions, unless a user changes the list or the Lease. */
   #checkRevision(writer: string, revision: Revision): void {
     const text = formatRevision(revision);
     if (this.#touched) {
@@ -165,7 +165,7 @@ export class Rules {
     if (first !== writer) this.violated(`${writer} wrote ${text}, in the epoch of ${first}`);
   }
 
-  /** Nothing that the API shows all the time is missing, and nothing is listed that it has not shown for long. */
+  /** The list must include every entry that the API showed continuously, and no entry that is long gone. */
   #checkContent(writer: string, clock: ProcessClock, peers: readonly Peer[]): void {
     const allowed = this.#allowed(clock);
     const listed = new Set(peers.map(truthEntry));
@@ -178,12 +178,12 @@ export class Rules {
       this.violated(`${writer} lists nobody, and at no time was there nobody`);
   }
 
-  /** Milliseconds by which what a process goes by may be behind. */
+  /** The allowed staleness of a process's picture, in milliseconds. */
   #allowed(clock: ProcessClock): number {
     return staleness + (clock.stoodStill(staleness) ? clock.lastPause : 0);
   }
 
-  /** Every key and annotation says the same as peers.json. */
+  /** Every key and annotation must agree with peers.json. */
   #checkRendering(writer: string, { data = {}, metadata }: StoredList, peers: readonly Peer[]): void {
     const { [configMapKeys.revision]: _revision, ...rest } = data;
     const hash = hashPeers(data[configMapKeys.peersJson] ?? "");
@@ -200,17 +200,17 @@ export class Rules {
 }
 
 interface SightingsOptions {
-  /** The process that looks. */
+  /** The observing process. */
   readonly who: string;
   readonly rules: Rules;
-  /** Validators that were changed by people, by namespace and name. */
+  /** Validators that users changed, by namespace and name. */
   readonly altered: ReadonlySet<string>;
 }
 
 /**
- * What one process sees come and go, each as `NAMESPACE/NAME@ADDRESS`. An address belongs to one pod, so it comes once
- * and goes once: who sees it come back has gone back in time. Where a StellarNode was changed as well, of whose watch
- * that of addresses may be independent, both orders are right.
+ * Tracks the entries (`NAMESPACE/NAME@ADDRESS`) that one process sees appear and disappear. An address belongs to one
+ * pod, so it appears and disappears once. A process that sees it return has gone back in time. If the StellarNode also
+ * changed, either order is valid, because StellarNodes and addresses may have independent watches.
  */
 export class Sightings {
   readonly #options: SightingsOptions;

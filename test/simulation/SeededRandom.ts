@@ -1,6 +1,6 @@
 import type { Random } from "../../lib/runtime/Random.ts";
 
-/** All that a simulation draws: the same seed gives the same numbers (mulberry32). */
+/** The simulation's only source of randomness. The same seed gives the same numbers (mulberry32). */
 export class SeededRandom implements Random {
   #state: number;
 
@@ -16,7 +16,7 @@ export class SeededRandom implements Random {
     return ((mixed ^ (mixed >>> 14)) >>> 0) / 4_294_967_296;
   }
 
-  /** A whole number from `low` to `high`, both possible. */
+  /** An integer from `low` to `high`, inclusive. */
   integer(low: number, high: number): number {
     return low + Math.floor(this.next() * (high - low + 1));
   }
@@ -25,7 +25,7 @@ export class SeededRandom implements Random {
     return this.next() < probability;
   }
 
-  /** One of them; there must be one. */
+  /** A random element. `choices` must not be empty. */
   pick<T>(choices: readonly T[]): T {
     const choice = choices[Math.floor(this.next() * choices.length)];
     if (choice === undefined) throw new RangeError("nothing to pick from");

@@ -32,17 +32,17 @@ export interface SimulatedClusterOptions {
   readonly clock: Clock;
   /** Cores have a config-reload, unlike any released so far. */
   readonly reloads: boolean;
-  /** The threshold for a network of so many validators. */
+  /** Returns the threshold for a network with this many validators. */
   readonly quorum: (members: number) => number;
   /** For Cores' back-offs. */
   readonly random: Random;
-  /** Validators are named after their pods, as where there are no StellarNodes. */
+  /** Validators are named after their pods, as in a cluster without StellarNodes. */
   readonly podNames: boolean;
   readonly onPod: (validator: Validator, pod: ValidatorPod) => void;
   readonly onPodGone: (pod: ValidatorPod) => void;
 }
 
-/** The API server with what the operator and Kubernetes would do, and the Cores. Everything takes place at once. */
+/** Simulates the API server, the operator, Kubernetes controllers and the Cores. Changes take effect immediately. */
 export class SimulatedCluster {
   readonly api: MemoryApi;
   readonly audit = new WriteAudit();
@@ -50,13 +50,13 @@ export class SimulatedCluster {
   readonly network: FakeNetwork;
   readonly namespaces = ["east", "west"];
   readonly validators: Validator[] = [];
-  /** Validators that have been changed since they were created, each as its namespace and the name it is listed by. */
+  /** Validators that changed after their creation, by namespace and listed name. */
   readonly altered = new Set<string>();
   /** No write of the shared list is accepted. */
   refusesLists = false;
   readonly #options: SimulatedClusterOptions;
   readonly #call = { signal: new AbortController().signal };
-  /** Until when which version was the newest. */
+  /** Each version, and when it was superseded. */
   readonly #versions: { readonly until: number; readonly version: number }[] = [];
   readonly #pasts = new Map<string, Pick<Validator, "networks" | "addresses">>();
   #pods = 0;
@@ -74,14 +74,14 @@ export class SimulatedCluster {
       await openNamespace(this.api, namespace, { [labels.injection]: "enabled" });
   }
 
-  /** The API server as it was so many milliseconds ago. */
+  /** The API server's state `milliseconds` ago. */
   past(milliseconds: number): Pick<KubeApi, "get" | "list"> {
     const then = this.#options.clock.monotonic() - milliseconds;
     const next = this.#versions.findLastIndex(({ until }) => until <= then) + 1;
     return this.api.asOf(this.#versions[next]?.version ?? this.api.version);
   }
 
-  /** Those that have a pod. */
+  /** The validators that have a pod. */
   running(): readonly { readonly validator: Validator; readonly pod: ValidatorPod }[] {
     return this.validators.flatMap((validator) => (validator.pod ? [{ validator, pod: validator.pod }] : []));
   }
@@ -106,7 +106,7 @@ export class SimulatedCluster {
     const made = objects.node(name, { namespace, nodeType });
     const spec = { ...(made["spec"] as object), ...network.spec };
     await this.api.create({ ...made, spec } as KubeObject, this.#call);
-    // The operator makes no Service for a validator: there, agents find its pod through another.
+    // The operator creates no Service for a validator, so agents find its pod through a different Service.
     const service = this.#options.podNames ? name : names.validatorsService;
     const sliceLabels = {
       [labels.nodeType]: nodeType,
@@ -139,7 +139,7 @@ export class SimulatedCluster {
     await this.startPod(validator);
   }
 
-  /** Its pod is replaced, with Core on the other network. */
+  /** Replaces the validator's pod with a pod whose Core is on `network`. */
   async move(validator: Validator, network: SimulatedNetwork): Promise<void> {
     const { namespace, name } = validator;
     await this.stopPod(validator);
@@ -308,7 +308,7 @@ export class SimulatedCluster {
   }
 }
 
-/** Those that counted at some moment of the last minutes. */
+/** The values that were current at any time in the last few minutes. */
 function lately<T>(all: readonly Dated<T>[], now: number): readonly T[] {
   return all.filter((_one, index) => (all[index + 1]?.since ?? now) >= now - skew).map(({ value }) => value);
 }

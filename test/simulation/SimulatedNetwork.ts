@@ -2,10 +2,10 @@ import { knownPassphrases } from "../../lib/contract/networks.ts";
 
 /** A Stellar network that validators of a simulated cluster are on. */
 export interface SimulatedNetwork {
-  /** As peers.json names it. */
+  /** The name in peers.json. */
   readonly name: string;
   readonly passphrase: string;
-  /** As a StellarNode's spec says it. */
+  /** The network's fields in a StellarNode's spec. */
   readonly spec: Readonly<Record<string, unknown>>;
 }
 

@@ -13,19 +13,19 @@ export interface SimulatedProcessOptions {
   readonly time: SimulatedTime;
   readonly random: SeededRandom;
   readonly trace: Trace;
-  /** The API server, as this caller meets it. */
+  /** The API server, as this caller sees it. */
   readonly api: KubeApi;
   readonly past: FaultyApiOptions["past"];
   readonly speed: number;
   readonly wallOffset: number;
   readonly weather?: Weather;
-  /** What it logs of what goes well. */
+  /** Called for each log line above debug level. */
   readonly onLine?: (fields: LogFields) => void;
-  /** When its main loop ended by itself. */
+  /** Called when the main loop exits unexpectedly. */
   readonly onCrash: (error: unknown) => void;
 }
 
-/** What every simulated process has: its own view of time, its line to the API server, its log, and an end. */
+/** The common parts of a simulated process: clock, API connection, log and shutdown. */
 export class SimulatedProcess {
   readonly name: string;
   readonly clock: ProcessClock;
@@ -34,7 +34,7 @@ export class SimulatedProcess {
   readonly log: TraceLog;
   /** True time of its first picture of the validators. */
   picturedAt = Infinity;
-  /** It has logged that asking the API for validators failed. */
+  /** True once it has logged a failed API request for validators. */
   hasFailed = false;
   /** True time. */
   readonly startedAt: number;
@@ -60,7 +60,7 @@ export class SimulatedProcess {
     return this.#alive;
   }
 
-  /** Alive, not standing still, and not asked to end. */
+  /** True if the process is alive, not paused and not terminating. */
   get active(): boolean {
     return this.#alive && !this.clock.paused && !this.#ending.signal.aborted;
   }
@@ -75,12 +75,12 @@ export class SimulatedProcess {
     main(signal).then(() => end(new Error("it ended unasked")), end);
   }
 
-  /** SIGTERM: it ends in good order, and takes its time. */
+  /** SIGTERM: the process shuts down gracefully, which takes time. */
   terminate(): void {
     this.clock.whenRunning(() => this.#ending.abort(new Error("asked to end")));
   }
 
-  /** SIGKILL: nothing more of it, from this moment. */
+  /** SIGKILL: the process stops immediately. */
   kill(): void {
     this.#alive = false;
     this.clock.kill();

@@ -10,7 +10,7 @@ interface Timer {
 
 const stepsInTurn = 100;
 
-/** A call of `runUntil` that goes on. */
+/** A `runUntil` call in progress. */
 interface Run {
   readonly end: number;
   readonly resolve: () => void;
@@ -18,8 +18,8 @@ interface Run {
 }
 
 /**
- * The one true time of a simulated world, in milliseconds. Timers that are due at the same moment run in an order that
- * the seed draws. What one causes has run before the next one does.
+ * The true time of a simulated world, in milliseconds. The seed determines the order of timers that are due at the same
+ * moment. A timer's effects finish before the next timer runs.
  */
 export class SimulatedTime {
   readonly #random: SeededRandom;
@@ -28,7 +28,7 @@ export class SimulatedTime {
   #order = 0;
   #steps = 0;
   #run: Run | undefined;
-  /** Immediates that are put up. */
+  /** Number of queued immediates. */
   #ready = 0;
 
   constructor(random: SeededRandom) {
@@ -44,7 +44,7 @@ export class SimulatedTime {
     return this.#steps;
   }
 
-  /** Runs `action` in `milliseconds`; returns what takes it back. */
+  /** Runs `action` in `milliseconds`. Returns a function that cancels it. */
   after(milliseconds: number, action: () => void): () => void {
     const timer = {
       at: this.#now + Math.max(0, milliseconds),
@@ -60,9 +60,8 @@ export class SimulatedTime {
   }
 
   /**
-   * Lets time pass up to `end`. Nothing here waits for the world outside, and Node runs all that became ready between
-   * two immediates: so each timer gets its own, and many are queued at once to spare turns of the event loop.
-   * Those that are left over are for the next call.
+   * Advances time to `end`. Nothing here waits for I/O, and Node drains its microtasks between immediates, so each
+   * timer gets its own immediate. Many are queued at once to save event loop turns. The next call uses the leftovers.
    */
   runUntil(end: number): Promise<void> {
     return new Promise((resolve, reject) => {
@@ -128,7 +127,7 @@ class TimerHeap {
     timers[index] = timer;
   }
 
-  /** Takes the first one off when it is due by `end`. */
+  /** Removes and returns the first timer if it is due by `end`. */
   pop(end: number): Timer | undefined {
     const timers = this.#timers;
     const first = timers[0];

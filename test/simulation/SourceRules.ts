@@ -6,51 +6,52 @@ import type { Rules } from "./Rules.ts";
 import type { SimulatedAgent } from "./SimulatedAgent.ts";
 import type { ValidatorPod } from "./Validator.ts";
 
-/** Milliseconds: what a fresh picture has shown for so long is planned (R1), plus what a slow Core may take. */
+/** Milliseconds within which the peers of a fresh picture must be planned (R1). A slow Core gets extra time. */
 const planWithin = 5_000;
-/** Seconds from which on a picture is not fresh for sure, and up to which it is for sure. */
+/** Ages in seconds: a picture is certainly stale from the first, and certainly fresh up to the second. */
 const [surelyStale, surelyFresh] = [75, 50];
-/** Milliseconds after the end of a picture within which a list that came later is planned (R2). */
+/** Milliseconds after a picture goes stale within which a newer list must be planned (R2). */
 const takesOverWithin = 30_000;
-/** Milliseconds for which a first picture is waited for (R4); a process's clock may run a tenth fast. */
+/** Milliseconds that an agent waits for its first picture (R4). A process's clock may run 10% fast. */
 const firstPicture = 9_000;
 /**
- * Milliseconds after a swap or a start within which a healthy Core is asked to reload (R6): an agent looks every 30 s.
+ * Milliseconds after a swap or a start within which a healthy Core must be asked to reload (R6). An agent checks every
+ * 30 s.
  */
 const reloadWithin = 45_000;
-/** Milliseconds by which events cross. */
+/** Tolerance for concurrent events, in milliseconds. */
 const slack = 3_000;
-/** Milliseconds after standing still for which nothing is asked of an agent. */
+/** An agent's grace period after a pause, in milliseconds. */
 const recovery = 60_000;
 
 /** The wall clock when true time begins. */
 const epoch = Date.UTC(2026, 0, 1);
 
-/** What is known of one agent from look to look. */
+/** The state kept about one agent between checks. */
 interface Observed {
   hash: string | null;
-  /** Of the peers in use. A picture that came and went between two looks shows here. */
+  /** Hash of the peers in use. It reveals a picture that came and went between two checks. */
   used: string | undefined;
-  /** How slow its Core is. */
+  /** Its Core's latency. */
   latency: number;
-  /** Since when it has been this and fresh, the same peers in use, and Core as slow. */
+  /** Since when the picture has been fresh, with `hash`, `used` and `latency` unchanged. */
   freshSince: number;
   staleSince: number | undefined;
   /** Since when it has had a picture, however old. */
   picturedSince: number | undefined;
   healthySince: number | undefined;
-  /** Since when it uses a list that is older than its picture's proof. */
+  /** Since when it has used a list that is older than its picture's proof. */
   outdatedSince: number | undefined;
 }
 
 interface Reload {
   readonly start: string;
   readonly mounted: string;
-  /** Nothing kept Core's answer from its agent. */
+  /** True if nothing kept Core's response from reaching the agent. */
   readonly heard: boolean;
 }
 
-/** What must hold of whose peers count: the picture, the mounted list, the last picture. */
+/** Invariants for the choice of peer source: the picture, the mounted list or the last picture. */
 export class SourceRules {
   readonly #rules: Rules;
   readonly #now: () => number;
@@ -63,7 +64,7 @@ export class SourceRules {
     this.#now = now;
   }
 
-  /** At any moment. */
+  /** Checks the invariants that must hold at all times. */
   look(agent: SimulatedAgent, pod: ValidatorPod): void {
     const status = agent.status();
     const observed = this.#observe(agent, pod, status);
@@ -73,7 +74,7 @@ export class SourceRules {
     this.#checkReload(agent, pod, status, observed);
   }
 
-  /** An agent is about to have its Core dial an address that no Core ever had (R3), or any at all (R4). */
+  /** Called before a dial. Checks R3 for an address that no Core ever had, and R4 for any address. */
   dialing(agent: SimulatedAgent, pod: ValidatorPod, address: string, known: boolean): void {
     const { name } = agent.process;
     const { ageSeconds } = agent.status().discovery;
@@ -87,7 +88,7 @@ export class SourceRules {
       this.#rules.violated(`${name} dials ${address}, known from a file older than its picture alone`);
   }
 
-  /** An agent is about to ask its Core to reload: once for each start and each change of what is mounted. */
+  /** Called before a reload. An agent may request one for each Core start and each change of the mounted list. */
   reloading(agent: SimulatedAgent, pod: ValidatorPod): void {
     const before = this.#reloads.get(agent);
     const start = pod.core.startedOn;
@@ -96,7 +97,7 @@ export class SourceRules {
     const isRead = before?.start === start && before.mounted === mounted && before.heard;
     if (isRead && pod.mountedAt < this.#now() - slack)
       this.#rules.violated(`${agent.process.name} has a Core reload what it has read already`);
-    // A Core that starts between the agent's look and its request is another one.
+    // If Core restarts between the agent's check and its request, the request reaches a different process.
     const startedAt = Date.parse(start) - epoch;
     const isKnown = startedAt < this.#now() - slack && !agent.process.clock.stoodStill(slack);
     const heard = pod.core.fault === undefined && pod.coreLatency < 1_000 && isKnown;
@@ -131,7 +132,7 @@ export class SourceRules {
     return observed;
   }
 
-  /** R1, for who has a Core that answers. */
+  /** Checks R1 for an agent whose Core responds. */
   #checkPicture(agent: SimulatedAgent, pod: ValidatorPod, status: AgentStatus, observed: Observed): void {
     const { apply, discovery, peers } = status;
     const { ageSeconds, hash } = discovery;
@@ -143,7 +144,7 @@ export class SourceRules {
       this.#rules.violated(`${agent.process.name} does not plan what it sees, but the ${peers.source}`);
   }
 
-  /** R2, and of R3 that no list counts that was mounted before the picture was last proven. */
+  /** Checks R2 and part of R3: an agent must not use a list that was mounted before its picture was last proven. */
   #checkFile(agent: SimulatedAgent, pod: ValidatorPod, status: AgentStatus, observed: Observed): void {
     const { discovery, file, peers } = status;
     const { ageSeconds } = discovery;
@@ -159,7 +160,7 @@ export class SourceRules {
     const isOlder = pod.mountedAt < this.#now() - ageSeconds * 1_100 - slack;
     observed.outdatedSince =
       peers.source === "file" && isOlder ? (observed.outdatedSince ?? this.#now()) : undefined;
-    // A proof that is old when it arrives changes nothing before the agent's next look.
+    // A proof that is already old on arrival has no effect until the agent's next check.
     if (this.#now() - (observed.outdatedSince ?? Infinity) > planWithin + 4 * pod.coreLatency)
       this.#rules.violated(`${agent.process.name} plans a list from before its picture's proof`);
     if (file.hash === undefined) return;
@@ -182,7 +183,7 @@ export class SourceRules {
     if (!onConfigReload || mounted === undefined || file.refusal || observed.healthySince === undefined)
       return;
     if (status.apply.network === undefined || !this.#answersFor(pod, reloadWithin)) return;
-    // Until its next look, an agent takes a restarted Core for healthy.
+    // Until its next check, an agent considers a restarted Core healthy.
     const startedAt = Date.parse(pod.core.startedOn) - epoch;
     const since = Math.max(pod.mountedAt, pod.presentSince, observed.healthySince, startedAt);
     const last = this.#reloads.get(agent);
@@ -191,14 +192,14 @@ export class SourceRules {
       this.#rules.violated(`${agent.process.name} does not have its Core reload what was mounted`);
   }
 
-  /** The Core has been answering all the time. */
+  /** True if Core received a `/peers` request in the last `milliseconds`. */
   #answersFor({ core }: ValidatorPod, milliseconds: number): boolean {
     const last = core.requests.findLast(({ target }) => target.startsWith("/peers"));
     return last !== undefined && last.at >= this.#now() - milliseconds;
   }
 }
 
-/** The addresses of the pod's network in its mounted list without its own; undefined when it can't be read. */
+/** The mounted list's addresses on the pod's network, excluding the pod's own; undefined if the list is unreadable. */
 function mountedAddresses({ identity }: SimulatedAgent, pod: ValidatorPod): string | undefined {
   const { core, ip, mounted, network } = pod;
   const { peersJson, revision } = configMapKeys;

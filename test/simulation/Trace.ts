@@ -1,10 +1,10 @@
 import { createHash } from "node:crypto";
 import type { Log, LogFields } from "../../lib/runtime/Log.ts";
 
-/** Lines of a long trace that are shown of its beginning and its end. */
+/** Lines that a shortened trace keeps from the end. Up to twice as many earlier key lines precede them. */
 const shownLines = 60;
 
-/** What happened in a simulated world, a line each. The same seed gives the same lines. */
+/** The events of a simulated world, one per line. The same seed gives the same lines. */
 export class Trace {
   readonly lines: string[] = [];
   readonly #now: () => number;
@@ -17,12 +17,12 @@ export class Trace {
     this.lines.push(`${(this.#now() / 1000).toFixed(3).padStart(8)} ${who}: ${what}`);
   }
 
-  /** SHA-256 of it all, in hex. */
+  /** SHA-256 of all lines, in hex. */
   digest(): string {
     return createHash("sha256").update(this.lines.join("\n")).digest("hex");
   }
 
-  /** What matters most: what befell the world, who wrote, and all that was last. */
+  /** The key lines: world events, violations, writes, and the end of the trace. */
   shortened(): readonly string[] {
     const last = this.lines.slice(-shownLines);
     const before = this.lines.slice(0, -shownLines);
@@ -33,7 +33,7 @@ export class Trace {
   }
 }
 
-/** One process's log, as lines of the trace; what is for debugging is left out. */
+/** Writes one process's log to the trace, without debug lines. */
 export class TraceLog implements Log {
   readonly #trace: Trace;
   readonly #who: string;

@@ -1,6 +1,6 @@
 import type { Peer } from "../../lib/contract/Peer.ts";
 
-/** A listed validator as one text, for comparing. */
+/** Formats a listed validator as a string for comparison. */
 export function truthEntry({
   namespace,
   name,
@@ -15,7 +15,7 @@ interface Interval {
   to: number;
 }
 
-/** What the API has shown, and when: entries as texts, in true time. */
+/** The history of the entries that the API has shown, in true time. */
 export class Truth {
   readonly #now: () => number;
   readonly #shown = new Map<string, Interval[]>();
@@ -31,7 +31,7 @@ export class Truth {
     return this.#current;
   }
 
-  /** From now on the API shows these. */
+  /** Sets the entries that the API shows from now on. */
   set(entries: ReadonlySet<string>): void {
     const now = this.#now();
     for (const entry of this.#current) if (!entries.has(entry)) this.#last(entry).to = now;
@@ -41,14 +41,15 @@ export class Truth {
   }
 
   /**
-   * Two objects that change together reach watchers in any order: for a while a watcher may see this, which never was.
+   * Records an entry that never existed but that a watcher may briefly see, because simultaneous changes to two objects
+   * reach watchers in any order.
    */
   glimpse(entry: string): void {
     this.#begin(entry, this.#now()).to = this.#now();
     this.#glimpsed.add(entry);
   }
 
-  /** True when an address may have been seen on that network without ever having been there. */
+  /** True if a watcher may have seen this address on a network that it was never on. */
   wasGlimpsed(address: string): boolean {
     return [...this.#glimpsed].some((entry) => entry.includes(`@${address}#`));
   }

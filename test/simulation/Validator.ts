@@ -6,24 +6,24 @@ import type { ProcessClock } from "./ProcessClock.ts";
 import type { SimulatedAgent } from "./SimulatedAgent.ts";
 import type { SimulatedNetwork } from "./SimulatedNetwork.ts";
 
-/** A validator's pod: a new one has another uid and another address. */
+/** A validator's pod. Each new pod has a new UID and address. */
 export interface ValidatorPod {
   readonly uid: string;
   readonly ip: string;
   readonly core: CoreModel;
   /** The network that Core was configured with. */
   readonly network: SimulatedNetwork;
-  /** What the kubelet has mounted. */
+  /** The files that the kubelet has mounted. */
   mounted: MountedFiles | undefined;
   /** True time of the last swap to other content. */
   mountedAt: number;
-  /** True time since when there are files. */
+  /** True time at which the files appeared. */
   presentSince: number;
-  /** What was mounted last, also once it is gone: an agent that sees it again sees nothing new. */
+  /** The last mounted content, kept after its removal. If it returns, the agent sees no change. */
   lastMounted?: Readonly<Record<string, string | undefined>>;
-  /** Milliseconds that a message between agent and Core is under way, at most. */
+  /** Maximum message latency between the agent and Core, in milliseconds. */
   coreLatency: number;
-  /** The kubelet brings nothing. */
+  /** True while the kubelet does not update the files. */
   stuck: boolean;
   agent: SimulatedAgent | undefined;
 }
@@ -33,14 +33,14 @@ export interface Dated<T> {
   readonly since: number;
 }
 
-/** A StellarNode and what the operator and Kubernetes made of it. */
+/** A StellarNode and the objects that the operator and Kubernetes created from it. */
 export interface Validator {
   readonly namespace: string;
   readonly name: string;
-  /** It is no validator, and never listed, but its Core has an agent too. */
+  /** True for a watcher: it is not a validator and is never listed, but its Core has an agent. */
   readonly watches: boolean;
   network: SimulatedNetwork;
-  /** The networks and addresses that it had, each with the time since when. */
+  /** The history of its networks and addresses, with start times. */
   readonly networks: Dated<SimulatedNetwork>[];
   readonly addresses: Dated<string>[];
   suspended: boolean;
@@ -49,7 +49,7 @@ export interface Validator {
   core: CoreModel | undefined;
 }
 
-/** The kubelet brings what agents read of a ConfigMap's data, or takes the files away. `now`: true time. */
+/** Mounts the ConfigMap keys that agents read, or removes the files, as the kubelet does. `now`: true time. */
 export function swapMount(
   pod: ValidatorPod,
   data: Readonly<Record<string, string>> | undefined,
@@ -65,7 +65,7 @@ export function swapMount(
   pod.lastMounted = mounted;
 }
 
-/** What one agent sees of its pod's mounted directory: the kubelet writes it, and the agent's process is told. */
+/** An agent's view of its pod's mounted directory. It notifies the agent when the kubelet writes. */
 export class Mount implements DirectoryAccess {
   readonly #pod: ValidatorPod;
   readonly #clock: ProcessClock;
@@ -93,7 +93,7 @@ export class Mount implements DirectoryAccess {
     };
   }
 
-  /** The kubelet brings the ConfigMap's data, or takes the files away. */
+  /** Mounts the ConfigMap's data or removes the files, as the kubelet does. */
   bring(data: Readonly<Record<string, string>> | undefined): void {
     swapMount(this.#pod, data, this.#time());
     this.#clock.whenRunning(() => this.#onEvent());

@@ -1,20 +1,20 @@
 import type { SeededRandom } from "./SeededRandom.ts";
 
-/** How the line between one process and the API server is now. Chances are of each call or event. */
+/** The current state of one process's connection to the API server. Probabilities are per call or event. */
 export interface Weather {
   /** No call gets through: refused at once, or hung until its deadline. */
   readonly partition: "none" | "refused" | "hung";
-  /** Only calls and watches of this kind of object meet it. */
+  /** Affects only calls and watches for this kind of object. */
   readonly only?: string;
-  /** An answer that is an error, though nothing was done. */
+  /** The server returns an error without processing the request. */
   readonly errors: number;
-  /** A write takes place and its answer is lost. */
+  /** A write succeeds, but its response is lost. */
   readonly lostAnswers: number;
-  /** A write takes place long after its caller has given it up, whatever became of the caller. */
+  /** A write takes effect long after its caller gave up, regardless of what happened to the caller. */
   readonly lateWrites: number;
-  /** A read shows what was there seconds ago. */
+  /** A read returns data that is seconds old. */
   readonly staleReads: number;
-  /** A call, or a watch from then on, of which nothing more is heard. */
+  /** A call hangs, or a watch goes silent. */
   readonly hangs: number;
   /** A watch that breaks at an event. */
   readonly breaks: number;
@@ -22,7 +22,7 @@ export interface Weather {
   readonly expiries: number;
   /** An event that comes twice. */
   readonly repeats: number;
-  /** Milliseconds a message is under way, at most; calls take at least one. */
+  /** Maximum message latency, in milliseconds. Calls take at least 1 ms. */
   readonly latency: number;
 }
 
@@ -63,10 +63,9 @@ const kinds: readonly Weather[] = [
   all,
 ];
 
-/** What a fault may be confined to: rights that were taken away, a resource that the server can't serve. */
+/** Kinds that a fault can be limited to, as when permissions are revoked or the server can't serve a resource. */
 const objects = ["StellarNode", "EndpointSlice", "Namespace", "ConfigMap", "Lease"];
 
-/** Some bad weather. */
 export function drawFoulWeather(random: SeededRandom): Weather {
   const weather = random.pick(kinds);
   return random.chance(0.3) ? { ...weather, only: random.pick(objects) } : weather;

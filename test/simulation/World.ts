@@ -20,12 +20,12 @@ import { Trace } from "./Trace.ts";
 import { swapMount, type Validator, type ValidatorPod } from "./Validator.ts";
 import { AuditedApi } from "./WriteAudit.ts";
 
-/** Something that goes wrong, and how it ends if it lasts. */
+/** A fault to inject. Lasting faults have an `end`. */
 export interface Fault {
   readonly what: string;
-  /** Milliseconds that it lasts at most, where that is not as long as others. */
+  /** Maximum duration in milliseconds, if it differs from the default. */
   readonly longest?: number;
-  /** Milliseconds from its beginning for which faults go on at least, where its harm shows late. */
+  /** For a fault with delayed effects: the minimum milliseconds for which faults continue after it begins. */
   readonly needs?: number;
   readonly begin: () => void | Promise<void>;
   readonly end?: () => void | Promise<void>;
@@ -33,32 +33,32 @@ export interface Fault {
 
 const hour = 3_600_000;
 
-/** Milliseconds for which a fault lasts; now and then longer than any picture counts. */
+/** Fault durations in milliseconds. Occasionally a fault lasts longer than any picture is valid. */
 const lengths = [500, 60_000] as const;
 
 const longest = 150_000;
 
 const isLong = 0.15;
 
-/** How often a world starts with so many validators, all on one network, that the network can split. */
+/** Probability that a world starts with enough validators on one network for that network to split. */
 const isLarge = 0.1;
 
 const largest = 9;
 
-/** How often there is a Core that is no validator. */
+/** Probability that a world has a Core that is not a validator. */
 const isWatched = 0.2;
 
-/** Milliseconds between two visits of a kubelet: while there are faults, and in good times. */
+/** Milliseconds between kubelet syncs: during faults, and in calm periods. */
 const slowVisits = [60_000, 90_000] as const;
 
 const quickVisits = [2_000, 5_000] as const;
 
-/** How often a kubelet brings what it read long ago, and how many milliseconds ago. */
+/** Probability that a kubelet mounts stale data, and the age of that data in milliseconds. */
 const isBehind = 0.3;
 
 const lateness = [10_000, 90_000] as const;
 
-/** A whole fleet in one process: what it consists of, and how its parts are started and ended. */
+/** A whole fleet in one process. Owns, starts and stops its components. */
 export class World {
   readonly random: SeededRandom;
   readonly time: SimulatedTime;
@@ -67,7 +67,7 @@ export class World {
   readonly cluster: SimulatedCluster;
   readonly rules: Rules;
   readonly sourceRules: SourceRules;
-  /** Without the fence an edit of the Lease can do harm, so there are none then. */
+  /** Without the fence, editing the Lease can do harm, so only fenced worlds edit it. */
   readonly fenced: boolean;
   readonly webhooks: SimulatedWebhook[] = [];
   /** Pods that are about to come back. */
@@ -120,7 +120,7 @@ export class World {
     return all.filter(({ alive }) => alive);
   }
 
-  /** `usual`: on the network that most validators are on. `watches`: it is no validator, but has a Core. */
+  /** `usual`: use the network that most validators are on. `watches`: run a Core that is not a validator. */
   async createValidator(usual = false, watches = false): Promise<void> {
     const { cluster, random } = this;
     const network = usual || random.chance(0.7) ? networkChoices[0] : random.pick(this.networks());
@@ -139,7 +139,7 @@ export class World {
   /** Starts the pod's agent, unless it runs or the pod is gone. */
   startAgent(validator: Validator, pod: ValidatorPod): void {
     if (validator.pod !== pod || pod.agent?.process.alive) return;
-    // What comes back after its start is new to it.
+    // Files that return after the agent starts are new to it.
     if (!pod.mounted) delete pod.lastMounted;
     const identity = formatLeaseHolder({
       namespace: validator.namespace,
@@ -177,7 +177,7 @@ export class World {
     process.run((signal) => webhook.elector.run(signal));
   }
 
-  /** Lets something go wrong, for a while if it lasts. */
+  /** Injects a fault, and schedules its end if it has one. */
   async befall(fault: Fault | undefined): Promise<void> {
     if (!fault) return;
     const { random, time, trace } = this;
@@ -262,7 +262,7 @@ export class World {
     this.time.after(15_000, () => agent.process.kill());
   }
 
-  /** The kubelet looks after the pod's mounted files, from then on again and again. */
+  /** Starts the kubelet's periodic sync of the pod's mounted files. */
   visit(validator: Validator, pod: ValidatorPod, delay: number): void {
     this.time.after(delay, () => {
       if (validator.pod !== pod) return;
@@ -289,7 +289,7 @@ export class World {
   #onConnect(agent: SimulatedAgent, validator: Validator, pod: ValidatorPod, address: string): void {
     const own = this.#addresses.get(`${validator.namespace}/${validator.name}`) ?? new Set();
     const { ageSeconds } = agent.status().discovery;
-    // What is done now was decided when Core was last asked how it is.
+    // The agent decided on this dial at its last `/info` request.
     const decided = pod.core.requests.findLast(({ target }) => target === "/info")?.at ?? 0;
     const fresh = ageSeconds !== null && ageSeconds < 50 && agent.process.picturedAt < decided;
     this.trace.add(agent.process.name, `dials ${address}`);
@@ -298,7 +298,7 @@ export class World {
   }
 }
 
-/** Draws a fault of one of the pods that run; undefined where none does. */
+/** Draws a fault for a running pod; undefined if no pod is running. */
 export function faultOfPod(draw: (world: World, pod: ValidatorPod, name: string) => Fault) {
   return (world: World): Fault | undefined => {
     const running = world.cluster.running();

@@ -10,7 +10,7 @@ import { peersObjects } from "../lab/peersObjects.ts";
 interface AuditedCaller {
   /** The pod's identity, as the fence sees it; undefined for callers without a fence. */
   readonly fenced: string | undefined;
-  /** A write of the shared list or a copy takes place. */
+  /** Called for each write of the shared list or a copy. */
   readonly onList: (before: StoredList | undefined, after: StoredList) => void;
   readonly onLease: (after: Lease) => void;
 }
@@ -23,12 +23,12 @@ function isShared(
   return object.kind === kind && metadata.name === name && metadata.namespace === namespace;
 }
 
-/** The server's last word on every write: the chart's admission policies, and a note of what was written by whom. */
+/** Applies the chart's admission policies to every write, and records who wrote what. */
 export class WriteAudit {
   #caller: AuditedCaller | undefined;
   #lease: Lease | undefined;
 
-  /** What `act` writes before it waits for anything is that caller's. */
+  /** Attributes to `caller` all writes that `act` makes before its first `await`. */
   as<T>(caller: AuditedCaller, act: () => T): T {
     this.#caller = caller;
     try {
@@ -38,7 +38,7 @@ export class WriteAudit {
     }
   }
 
-  /** Throws the policies' refusal. */
+  /** Throws if the policies deny the write. */
   check({ before, after, dryRun }: ValidatedWrite): void {
     const caller = this.#caller;
     if (caller?.fenced !== undefined && before && after) this.#admit(caller.fenced, before, after);

@@ -24,7 +24,7 @@ function startAgain(world: World, pod: ValidatorPod): void {
   if (isThere(world, pod) && !pod.core.running) pod.core.start();
 }
 
-/** What goes wrong with Cores. */
+/** Faults that affect Cores. */
 export const coreFaults = {
   answers: faultOfPod((world, { core }, name) => {
     const fault = world.random.pick(answers);
@@ -110,7 +110,7 @@ export const coreFaults = {
     };
   }),
 
-  /** It starts with another passphrase in its configuration: what it says is not what the API says. */
+  /** Core restarts with a different passphrase, so it disagrees with the API about its network. */
   otherNetwork: faultOfPod((_world, { core }, name) => {
     const restart = (script: CoreModel["script"]): void => {
       core.script = script;

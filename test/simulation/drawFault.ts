@@ -6,7 +6,7 @@ import type { Fault, World } from "./World.ts";
 
 type Draw = (world: World) => Fault | undefined;
 
-/** The share of each kind of fault. */
+/** The weight of each kind of fault. */
 const kinds: readonly (readonly [number, Draw])[] = [
   [8, processFaults.weather],
   [2, processFaults.outage],

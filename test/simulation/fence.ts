@@ -10,7 +10,7 @@ interface ConfigMap extends KubeObject {
   readonly immutable?: boolean;
 }
 
-/** Those of a list that its writer sets. */
+/** The annotations that a list's writer sets. */
 const stated: readonly string[] = [
   annotations.epoch,
   annotations.holder,
@@ -31,7 +31,7 @@ function refuse(allowed: boolean, message: string): void {
   if (!allowed) throw new ApiError({ status: 422, reason: "Invalid", message: `denied request: ${message}` });
 }
 
-/** What no agent changes: of annotations, those besides `free`. */
+/** The metadata that agents must not change. Annotations in `free` are exempt. */
 function fixedPart({ metadata }: KubeObject, free: readonly string[]): readonly unknown[] {
   const {
     labels = {},
@@ -45,11 +45,11 @@ function fixedPart({ metadata }: KubeObject, free: readonly string[]): readonly 
 }
 
 /**
- * What the chart's two ValidatingAdmissionPolicies let a caller that is a pod do. A service account without a pod,
- * which they refuse, is nobody here.
+ * Models the chart's two ValidatingAdmissionPolicies for callers that are pods. The policies deny a service account
+ * without a pod; the simulation has no such caller.
  */
 export const fence = {
-  /** Throws the server's refusal. */
+  /** Throws if the server would deny the write. */
   publication: (caller: string, before: ConfigMap, after: ConfigMap, lease: Lease | undefined): void => {
     refuse(lease !== undefined, "there is no lease");
     const epoch = epochOf(after, /^(0|[1-9]\d{0,9})$/);

@@ -11,7 +11,7 @@ import { peersObjects } from "../lab/peersObjects.ts";
 import { truthEntry } from "./Truth.ts";
 import type { World } from "./World.ts";
 
-/** What is not as it should be once all is well, a sentence each. */
+/** Returns a sentence for each problem that remains after the faults end. */
 export async function findUnsettled(world: World): Promise<readonly string[]> {
   const list = await world.read<ConfigMap>(peersObjects.configMap.namespace);
   return [
@@ -49,7 +49,7 @@ async function unsettledLeaders(world: World): Promise<readonly string[]> {
 }
 
 function unsettledList(world: World, list: ConfigMap | undefined): readonly string[] {
-  // With no validator left there is no agent that could say so.
+  // With no validator left, no agent can update the list.
   if (world.agents().length === 0) return [];
   const parsed = parsePeerDocument(list?.data ?? {});
   if (!parsed.ok) return [`the list can't be read: ${parsed.detail}`];
@@ -118,7 +118,7 @@ function unsettledAgent(status: AgentStatus, healthy: boolean): readonly string[
   return facts.filter(([well]) => !well).map(([, what]) => what);
 }
 
-/** Whom an agent has Core dial at most: up to one more, each is connected to each, and beyond that by way of others. */
+/** The most peers that an agent has Core dial. Up to `dialed + 1` Cores form a full mesh; more connect indirectly. */
 const dialed = 8;
 
 type Running = ReturnType<World["cluster"]["running"]>[number];

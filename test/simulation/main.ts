@@ -3,9 +3,7 @@ import { parseArgs } from "node:util";
 import { type Failure, type Progress, runWorkers, type WorkerRun } from "./runWorkers.ts";
 import { simulate } from "./simulate.ts";
 
-/**
- * `npm run simulate`: whole fleets in virtual time, a seed each.
- */
+/** `npm run simulate`: runs whole fleets in virtual time, one per seed. */
 
 const help = `npm run simulate -- [OPTIONS]
 
@@ -34,7 +32,7 @@ function tell({ seed, violations, shortened }: Failure): void {
   for (const line of shortened) console.log(`    ${line.slice(0, 300)}`);
 }
 
-/** All workers' figures as one. */
+/** Totals across all workers. */
 class Total {
   readonly #started = performance.now();
   readonly #options: Options;

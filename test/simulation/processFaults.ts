@@ -6,7 +6,7 @@ import { type Fault, faultOfPod, type World } from "./World.ts";
 
 const hour = 3_600_000;
 
-/** Draws a fault of one of the processes that run; undefined where none does. */
+/** Draws a fault for a running process; undefined if no process is running. */
 function faultOfProcess(draw: (world: World, process: SimulatedProcess) => Fault) {
   return (world: World): Fault | undefined => {
     const processes = world.processes();
@@ -26,7 +26,7 @@ function restart(world: World, process: SimulatedProcess): void {
     if (pod.agent?.process === process) world.startAgent(validator, pod);
 }
 
-/** What goes wrong with processes and their connections to the API server. */
+/** Faults that affect processes and their connections to the API server. */
 export const processFaults = {
   weather: faultOfProcess((world, process) => {
     const weather = drawFoulWeather(world.random);
@@ -48,8 +48,8 @@ export const processFaults = {
   },
 
   /**
-   * No agent may read one of the resources for longer than a picture is valid, while all the rest works. A pod moves in
-   * the beginning; in the end the list is edited, which may tempt the leader to publish its old picture.
+   * All agents lose read access to one resource for longer than a picture is valid. Everything else works. A pod moves
+   * at the start. At the end the list is edited, which may prompt the leader to publish its stale picture.
    */
   blindness: (world: World): Fault => {
     const { random, time } = world;
@@ -96,7 +96,7 @@ export const processFaults = {
     },
   })),
 
-  /** All agents at once, as when an update of theirs goes wrong. */
+  /** Kills all agents at once, as a bad agent update would. */
   fleet: (world: World): Fault => ({
     what: "all agents are killed",
     begin: () => {
@@ -107,7 +107,7 @@ export const processFaults = {
     },
   }),
 
-  /** A node: agent and Core end together, and come back each in its time. */
+  /** Reboots a node: the agent and Core stop together and restart independently. */
   reboot: (world: World): Fault | undefined => {
     const running = world.cluster.running();
     if (running.length === 0) return undefined;
@@ -147,7 +147,7 @@ export const processFaults = {
     end: () => void (pod.stuck = false),
   })),
 
-  /** From the API server and from the mounted files at once. */
+  /** Cuts an agent off from both the API server and updates to its mounted files. */
   cutOff: faultOfPod((world, pod, name) => {
     const line = pod.agent?.process.line;
     const partition = world.random.pick(["refused", "hung"] as const);

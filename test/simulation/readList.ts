@@ -4,7 +4,7 @@ type Data = Readonly<Record<string, string | undefined>>;
 
 const known = new WeakMap<Data, PeerDocumentResult>();
 
-/** parsePeerDocument, once for each ConfigMap's data and each mount: these are never changed in place. */
+/** Memoizes parsePeerDocument by ConfigMap data or mount. Neither is ever changed in place. */
 export function readList(data: Data): PeerDocumentResult {
   const result = known.get(data) ?? parsePeerDocument(data);
   known.set(data, result);

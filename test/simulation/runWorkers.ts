@@ -1,7 +1,7 @@
 import { type ChildProcess, fork } from "node:child_process";
 import { join } from "node:path";
 
-/** What a worker tells of a world that it has been through. */
+/** A worker's report on a finished world. */
 export interface Progress {
   readonly faults: number;
   readonly publications: number;
@@ -19,11 +19,11 @@ export interface Failure {
 export interface WorkerRun {
   readonly first: number;
   readonly seeds: number;
-  /** Processes, at most as many as seeds. */
+  /** Number of processes, capped at the number of seeds. */
   readonly workers: number;
 }
 
-/** Worlds are short and throw many errors whose stacks are not read. Each worker has a processor of its own. */
+/** Worlds are short and throw many errors whose stacks are not read. Each worker has its own CPU. */
 const flags = [
   "--min-semi-space-size=256",
   "--max-semi-space-size=256",
@@ -44,8 +44,8 @@ async function ended(worker: ChildProcess): Promise<void> {
 }
 
 /**
- * Lives through the worlds of these seeds, each in the first worker that is free; `onProgress` is told of each, and
- * returns false to stop. Rejects when a worker dies of something else.
+ * Runs each seed's world in the first free worker. Calls `onProgress` after each world, and stops if it returns false.
+ * Rejects if a worker dies for any other reason.
  */
 export async function runWorkers(run: WorkerRun, onProgress: (progress: Progress) => boolean): Promise<void> {
   let next = run.first;

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { type Progress, runWorkers } from "./runWorkers.ts";
 import { simulate } from "./simulate.ts";
 
-/** As many worlds as a minute or two of the machine allow; `npm run simulate` goes on from there. */
+/** As many worlds as run in a minute or two. `npm run simulate` runs more. */
 const seeds = 250;
 
 test("the same seed gives the same trace, byte for byte", async () => {

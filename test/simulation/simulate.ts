@@ -12,10 +12,10 @@ import { World } from "./World.ts";
 
 const period = 1_000;
 
-/** Milliseconds after standing still for which a loop may be late. */
+/** Milliseconds for which a loop may be late after a pause. */
 const catchingUp = 100_000;
 
-/** Looks at every agent again and again: what must hold at any moment. */
+/** Periodically checks every agent against the invariants that must hold at all times. */
 class Watcher {
   readonly #world: World;
 
@@ -45,7 +45,7 @@ class Watcher {
 
 interface Outcome {
   readonly seed: number;
-  /** Sentences; none when all held. */
+  /** One sentence per violation. */
   readonly violations: readonly string[];
   readonly trace: readonly string[];
   readonly shortened: readonly string[];
@@ -57,26 +57,26 @@ interface Outcome {
   readonly duration: number;
 }
 
-/** Milliseconds: how long a world is left alone at first, and how long it has to get well in the end. */
+/** In milliseconds: the initial period without faults, and the time allowed for recovery at the end. */
 const beginning = 15_000;
 
 const recovery = 60_000;
 
-/** The same once a list that has lost more than half of its validators has had its second look. */
+/** Recovery time after the second check of a list that lost more than half of its validators. */
 const afterSecondLook = 15_000;
 
-/** The same once a Core that fetched ledgers from an archive has them: its agent looks at it every 30 s. */
+/** Recovery time after a Core has caught up from an archive. Its agent checks it every 30 s. */
 const afterCatchUp = 40_000;
 
 const step = 1_000;
 
-/** How often the last fault is that all Cores restart with empty peer tables. */
+/** Probability that the last fault restarts all Cores with empty peer tables. */
 const forgetting = 0.3;
 
 /** Milliseconds between two faults. */
 const pauses = [200, 8_000] as const;
 
-/** Lives the life of one whole fleet: a while in peace, then faults, then peace; all of it follows from the seed. */
+/** Simulates one fleet: a calm period, then faults, then recovery. The seed determines everything. */
 export async function simulate(seed: number): Promise<Outcome> {
   const world = new World(seed);
   const { random, rules, time, trace } = world;
@@ -97,9 +97,9 @@ export async function simulate(seed: number): Promise<Outcome> {
 }
 
 /**
- * Lives on until then, or a little longer than a list is held back because it has shrunk, or a Core catches up. A peer
- * that was away is dialed again after as long as it was away, at most. A candidate that
- * sees an edited Lease for the first time waits for its whole protection.
+ * Runs until `until`, or slightly past the time that a shrunken list is withheld or a Core is catching up. A peer that
+ * was down is redialed after a delay no longer than its downtime. A candidate that first sees an edited Lease waits for
+ * the full protection period.
  */
 async function recover(world: World, until: number): Promise<void> {
   const { cluster, time } = world;
@@ -117,7 +117,7 @@ async function recover(world: World, until: number): Promise<void> {
   }
 }
 
-/** True while an edited duration stands: the next holder writes the usual one. */
+/** True while the Lease has an edited duration. The next holder restores the default. */
 async function isProtected({ call, cluster }: World): Promise<boolean> {
   const lease = await cluster.api.get<Lease>(peersObjects.lease, call).catch(() => undefined);
   return (lease?.spec?.leaseDurationSeconds ?? 0) * 1_000 > defaultElectionTiming.leaseDuration;
@@ -153,7 +153,7 @@ async function befall(world: World, atLeastUntil: number): Promise<number> {
   return count;
 }
 
-/** Puts everything right that was made wrong; what people changed stays. */
+/** Clears all faults. Changes that users made remain. */
 async function settle(world: World): Promise<void> {
   const { cluster, random, trace } = world;
   trace.add("world", "the faults are over");

@@ -32,7 +32,7 @@ function edited(peersJson: string, edit: (peers: readonly Peer[]) => readonly un
   }
 }
 
-/** What another writer makes of the list; the revision it leaves alone. */
+/** Draws an edit of the list by another writer. */
 function drawEdit(world: World, data: Readonly<Record<string, string>>): Edit {
   const { peerCount, peersJson, peersTxt, revision } = configMapKeys;
   const text = data[peersJson] ?? "[]";
@@ -121,8 +121,8 @@ export const storedFaults = {
   },
 
   /**
-   * The list or the Lease, or both, are deleted while the provisioners can't see what became of the list. Now and then
-   * the agents hear late of what they wrote last, or never.
+   * Deletes the list, the Lease or both while the provisioners can't see changes to the list. Sometimes the agents
+   * learn the result of their last write late, or never.
    */
   loss: (world: World): Fault | undefined => {
     if (!world.fenced) return undefined;

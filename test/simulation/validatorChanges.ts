@@ -13,7 +13,7 @@ function isThere(world: World, validator: Validator): boolean {
   return world.cluster.validators.includes(validator);
 }
 
-/** What people do to StellarNodes and pods. */
+/** Changes that users make to StellarNodes and pods. */
 export const validatorChanges = {
   create: (world: World): Fault => ({
     what: "a StellarNode is created",
@@ -52,7 +52,7 @@ export const validatorChanges = {
     };
   },
 
-  /** Nearly all are suspended at once, as by a mistake of a person or a bug of the operator. */
+  /** Suspends nearly all validators at once, as a human error or an operator bug might. */
   collapse: (world: World): Fault => {
     const gone: Validator[] = [];
     return {
@@ -72,7 +72,7 @@ export const validatorChanges = {
     };
   },
 
-  /** The pod goes, and comes back with another address. */
+  /** Recreates the pod with a new address. */
   restart: (world: World): Fault | undefined => {
     const validator = pick(world, ({ pod }) => pod !== undefined);
     if (!validator) return undefined;

@@ -8,8 +8,8 @@ async function live(seed: number): Promise<Progress> {
 }
 
 /**
- * A process that `runWorkers` starts: lives through the world of each seed that it is sent, tells of it, and ends when
- * no more can come.
+ * A process that `runWorkers` starts. It simulates each seed that it receives, reports the result, and exits when the
+ * channel closes.
  */
 
 process.on("message", (seed) => void live(seed as number).then((progress) => process.send?.(progress)));

@@ -12,7 +12,7 @@ import { callServer } from "../control-plane/callServer.ts";
 import { useControlPlane } from "../control-plane/useControlPlane.ts";
 import { eventually, patience } from "../lib/runtime/eventually.ts";
 
-// Pods of megabytes would slow down all lists of pods.
+// Megabyte-sized pods would slow down every pod list request.
 const control = await useControlPlane(import.meta.url, { alone: true });
 
 describe("pods, as the provisioner follows them", { skip: control.skip, timeout: 240_000 }, () => {
@@ -76,7 +76,7 @@ describe("pods, as the provisioner follows them", { skip: control.skip, timeout:
     api.close();
   });
 
-  it("are all there when one is written in nine megabytes, and that one as small as any", async () => {
+  it("are all kept when one pod takes nine megabytes, and that pod is trimmed like the others", async () => {
     await create("fat", { env: [{ name: "A", value: "<".repeat(1_570_000) }] });
     await create("slim");
     await shows("slim");

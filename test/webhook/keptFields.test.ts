@@ -25,7 +25,7 @@ const { Pod: { fields: kept } = { fields: {} } } = keptFields;
 const { settings } = parseInjectionSettings({ AGENT_IMAGE: "agent:2" }, "2.0.0");
 const context = injectionContext({ namespace: { name: "a", labels: { [labels.injection]: "enabled" } } });
 
-/** A pod with all that anybody may look at. */
+/** A pod with every field that the code might read. */
 function fullPod(): ClusterPod {
   const pod = makePod("v0", { agent: "1" });
   const container = {
@@ -82,7 +82,7 @@ describe("the fields of pods that the provisioner keeps", () => {
   });
 });
 
-/** The list with so many validators, as it is in that namespace. */
+/** A list with this many validators, in the given namespace. */
 function listIn(namespace: string, revision = "2.4", validators = 2): ConfigMap {
   const peers = Array.from({ length: validators }, (_, index) => makePeer(index));
   const { data = {}, metadata } = makeStored(peers, revision);

@@ -10,7 +10,7 @@ const needed = {
   POD_UID: "u",
 };
 
-test("what must be given is enough", () => {
+test("the required settings are enough", () => {
   const settings = parseWebhookSettings(needed, "1.0.0");
   assert.deepEqual(settings.address, { host: "::", port: 10_250 });
   assert.deepEqual(settings.health, { host: "::", port: 8080 });
@@ -20,7 +20,7 @@ test("what must be given is enough", () => {
   assert.ok(Object.isFrozen(settings));
 });
 
-test("mistakes of both rooms are reported together", () => {
+test("errors in both groups of settings are reported together", () => {
   const environment = {
     POD_NAME: "webhook-0",
     WEBHOOK_ADDRESS: "here",

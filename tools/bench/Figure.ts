@@ -1,15 +1,15 @@
-/** One thing measured of one program, several times. */
+/** Repeated measurements of one quantity for one program. */
 export interface Figure {
   readonly part: string;
   readonly what: string;
-  /** Whose it is: `agent`, or a peer's name. */
+  /** The measured program: `agent`, or a peer's name. */
   readonly of: string;
-  /** Number of validators, where the figure is one of a row of them. */
+  /** The number of validators, if the figure is part of a series. */
   readonly at?: number;
   readonly unit: string;
-  /** In the order of measuring. */
+  /** In the order measured. */
   readonly values: readonly number[];
-  /** What the product must reach at most, or at least; none for peers. */
+  /** The upper or lower limit that the product must meet; absent for peers. */
   readonly bar?: number;
   readonly aim?: number;
   readonly limits?: "at least";

@@ -22,9 +22,7 @@ import { renderTable } from "./render/renderTable.ts";
 import { measureWebhook } from "./webhook/measureWebhook.ts";
 import { chartedWebhookFigures } from "./webhook/webhookFigures.ts";
 
-/**
- * `npm run bench`: the product beside its alternatives, on this machine.
- */
+/** `npm run bench`: compares the product with its alternatives on this machine. */
 
 const help = `npm run bench [-- OPTIONS] [-- PART…]
 
@@ -138,7 +136,7 @@ const parts: Readonly<Record<string, () => Promise<readonly Figure[]>>> = {
   },
 };
 
-/** Charts of parts whose figures are not simply drawn as bars, all of them. */
+/** Custom charts, for parts that don't simply draw all their figures as bars. */
 const charts: Readonly<Record<string, (figures: readonly Figure[]) => string>> = {
   connect: (figures) =>
     drawLines("From a change to connections", "number of validators, from 3 to 300", connectPanels(figures)),
@@ -147,7 +145,7 @@ const charts: Readonly<Record<string, (figures: readonly Figure[]) => string>> =
     drawLines("Cost as work grows: medians", "number of validators, from 3 to 3,000", growthPanels(figures)),
 };
 
-/** Undefined where nothing is compared. */
+/** Returns undefined if there is nothing to compare. */
 function drawChart(name: string, figures: readonly Figure[]): string | undefined {
   const draw = charts[name];
   if (draw) return draw(figures);

@@ -6,8 +6,8 @@ import { bundledFolders, programs } from "./build/programs.ts";
 import { readBundledPackage, renderNotices } from "./build/renderNotices.ts";
 
 /**
- * Bundles each program into one file of `dist/` that runs with no node_modules, and writes the notices that the
- * licenses of what they contain ask for: `npm run build`.
+ * `npm run build`: bundles each program into one file in `dist/` that runs without node_modules, and writes the license
+ * notices for the bundled packages.
  */
 
 const { values } = parseArgs({ options: { out: { type: "string", default: "dist" } } });

@@ -3,8 +3,8 @@ import { readAlerts, readCatalogs } from "./docs/readCatalogs.ts";
 import { type MarkdownDocument, readDocuments } from "./docs/readMarkdown.ts";
 
 /**
- * `npm run check:docs`: no link leads nowhere, the guide lists what the code has and nothing else, each of the chart's
- * alerts has its entry in the troubleshooting page.
+ * `npm run check:docs`: checks that no link is broken, that the guide's lists match the code, and that the
+ * troubleshooting page covers each of the chart's alerts.
  */
 
 const documents = await readDocuments();

@@ -1,7 +1,4 @@
-/**
- * `npm run generate`: writes every file that is made from another one; `--check` writes nothing, and fails when one no
- * longer fits its source.
- */
+/** `npm run generate`: writes all generated files. `--check` writes nothing, and fails if a file is stale. */
 import { readFile, writeFile } from "node:fs/promises";
 import { generateDefaults } from "./generate/generateDefaults.ts";
 import { generateFoldersTable } from "./generate/generateFoldersTable.ts";

@@ -1,6 +1,6 @@
 /**
- * `npm run recording`: plays the demo and writes what it printed, with the times at which it did, as an SVG for the
- * README. Fails, and writes nothing, when a step of the demo did not hold.
+ * `npm run recording`: runs the demo and writes its timed output as an SVG for the README. Fails without writing if a
+ * step of the demo fails.
  */
 import { spawn } from "node:child_process";
 import { mkdir, writeFile } from "node:fs/promises";

@@ -11,11 +11,11 @@ import { packageChart, renderManifest, renderParts } from "./release/writeChart.
 import { pluginFile, writeCommandLine } from "./release/writeCommandLine.ts";
 
 /**
- * `npm run release -- --registry … --agent-digest … --webhook-digest … --home …`: writes all that a release consists of
- * but its images to `dist/release/`. With `--dry-run` stand-ins take the place of what is not given. Publishes nothing.
+ * `npm run release -- --registry … --agent-digest … --webhook-digest … --home …`: writes all release artifacts except
+ * the images to `dist/release/`. `--dry-run` uses placeholders for missing arguments. Publishes nothing.
  */
 
-/** Bundles the programs; writes their lists of parts and the notices of all of them. */
+/** Bundles the programs, and writes their SBOMs and combined license notices. */
 async function writePrograms({ out, version, home }: ReleasePlan): Promise<void> {
   const bundles = join(out, ".bundles");
   await mkdir(bundles, { recursive: true });
@@ -47,7 +47,7 @@ async function writeManifests(plan: ReleasePlan): Promise<void> {
   await writeFile(join(out, `kustomize-${version}.tar.gz`), tarArchive(base, { seconds: 0 }));
 }
 
-/** In the form of sha256sum. */
+/** Uses the sha256sum format. */
 async function writeChecksums({ out }: ReleasePlan): Promise<void> {
   const files = (await readdir(out)).toSorted();
   const lines = files.map(async (name) => {

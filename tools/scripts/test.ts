@@ -13,9 +13,7 @@ import { startControlPlane } from "../../test/control-plane/startControlPlane.ts
 import { controlPlaneEnvironment } from "../../test/control-plane/useControlPlane.ts";
 import { skippedSuites } from "./test/skippedSuites.ts";
 
-/**
- * `npm test`: builds, checks, and runs every test, those on a real kube-apiserver among them.
- */
+/** `npm test`: builds, checks, and runs every test, including those on a real kube-apiserver. */
 
 const help = `npm test [-- OPTIONS] [-- FILE…]
 
@@ -33,10 +31,10 @@ const seconds = (since: number): string => `${((performance.now() - since) / 100
 
 const say = (line: string): void => console.log(`# ${line}`);
 
-/** Processes at a time, on two cores: most of what takes long waits. */
+/** Concurrent processes on two cores: slow tests mostly wait. */
 const concurrency = 5;
 
-/** Runs a command, and prints what it said when it has ended; resolves with its exit code. */
+/** Runs a command, prints its output after it exits, and returns its exit code. */
 async function runCommand(command: string, args: readonly string[]): Promise<number> {
   const start = performance.now();
   const child = spawn(command, args, { stdio: ["ignore", "pipe", "pipe"] });
@@ -61,7 +59,7 @@ interface Plane {
   readonly close: () => Promise<void>;
 }
 
-/** One control plane for all files, and more for those that need one alone. */
+/** One shared control plane, and a pool for files that need their own. */
 async function openPlane(wanted: boolean, directory: string): Promise<Plane> {
   const without = (reason: string): Plane => {
     if (process.env["CI"] === "true" && wanted) throw new Error(`CI=true demands a control plane: ${reason}`);
@@ -85,7 +83,7 @@ async function openPlane(wanted: boolean, directory: string): Promise<Plane> {
   };
 }
 
-/** All but those of the architecture, which are part of `npm run check`. */
+/** All test files except the architecture tests, which are part of `npm run check`. */
 async function testFiles(): Promise<readonly string[]> {
   const files: string[] = [];
   for await (const file of glob("test/**/*.test.ts"))
@@ -93,17 +91,17 @@ async function testFiles(): Promise<readonly string[]> {
   return files.toSorted();
 }
 
-/** Files that measure their process, or keep it busy for long: each has one of its own. */
+/** Files that get their own process, because they measure it or keep it busy for a long time. */
 const apart =
   /\.control-plane\.test\.ts$|load\.test|fleetStatus|simulate\.test|Applier\.rules|countAllocations|measure[A-Z]/;
 
-/** Files that hold the product to fractions of a second. */
+/** Files that assert subsecond timings. */
 const isTimed = /(latency|Publisher)\.control-plane\.test\.ts$/;
 
-/** Few enough to be spread well over the processors. */
+/** Small enough to spread the groups evenly over the CPUs. */
 const groupSize = 25;
 
-/** All of both lists, each in its own order and spread evenly over the whole. */
+/** Merges the lists, keeping each list's order and spreading its items evenly. */
 function interleave(...lists: readonly (readonly string[])[]): readonly string[] {
   const placed = lists.flatMap((list) =>
     list.map((file, index) => ({ file, at: (index + 0.5) / list.length })),
@@ -112,9 +110,9 @@ function interleave(...lists: readonly (readonly string[])[]): readonly string[]
 }
 
 /**
- * What the test runner is given. Files that use a control plane mostly wait, so they run beside those that keep the
- * processors busy; timed ones come when these are done. The others share processes, as starting one takes longer than
- * most of them: a group is a module that imports each file into a suite of its name.
+ * Returns the files for the test runner. Files that use a control plane mostly wait, so they run alongside CPU-bound
+ * files; timing-sensitive files run after those. The rest share processes, because most take less time than starting a
+ * process. A group is a module that imports each file into a suite named after it.
  */
 async function planProcesses(files: readonly string[], directory: string): Promise<readonly string[]> {
   const { alone = [], shared = [] } = Object.groupBy(files, (file) =>

@@ -8,7 +8,7 @@ const minute = 60_000;
 
 const three = makeValidator(3);
 
-/** The address of its node, from which a pod behind NAT calls. */
+/** A pod behind NAT dials from its node's address. */
 const callsFrom = "192.168.1.5:11625";
 
 describe("an applier whose Core is called from an address that is not in the list", () => {

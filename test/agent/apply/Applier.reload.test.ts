@@ -16,7 +16,7 @@ describe("an applier and config-reload", () => {
     return scene.publish(scene.peers.slice(0, 4)).mount().run();
   }
 
-  /** One more validator than before, in the API and in the mounted list. */
+  /** Grows the API and the mounted list to `count` validators. */
   async function grow(scene: ApplierScene, count: number): Promise<void> {
     scene.publish(scene.peers.slice(0, count)).mount();
     await scene.clock.advance(minute);
@@ -174,7 +174,7 @@ describe("an applier and config-reload", () => {
   it("reconnects a restarted peer with an empty peer table at the next check", async () => {
     const scene = await start();
     await scene.clock.advance(10 * minute);
-    // Else Core would find it again by itself.
+    // Otherwise Core would find the peer again by itself.
     scene.network.forget(scene.core);
     scene.join(makeValidator(3));
     await scene.clock.advance(31_000);
@@ -191,12 +191,12 @@ describe("an applier and config-reload", () => {
     scene.core.start();
     await scene.clock.advance(31_000);
     assert.equal(scene.core.authenticatedPeers, 3);
-    // Once for each start, and not while it was alone.
+    // One reload for each start, and none while Core had no peers.
     assert.equal(scene.reloads().length, 2);
     assert.ok(scene.reloads().every(({ authenticatedPeers }) => authenticatedPeers > 0));
   });
 
-  /** A Core thinks of the peers that it knows 2 s after its start (OverlayManagerImpl::start). */
+  /** Core dials its known peers 2 s after it starts (OverlayManagerImpl::start). */
   it("dials each peer of a restarted Core once, before Core dials on its own", async () => {
     const scene = await start();
     await scene.clock.advance(10 * minute);

@@ -7,7 +7,7 @@ import type { CoreFault, CoreScript } from "../../lab/fake-core/CoreModel.ts";
 import { ApplierScene } from "./ApplierScene.ts";
 import { makeValidator } from "./makeValidator.ts";
 
-/** What may befall a Core and its agent; after each, some time passes. */
+/** An event that affects a Core or its agent. Some time passes after each event. */
 type Event =
   | { readonly do: "script"; readonly script: CoreScript }
   | { readonly do: "fault"; readonly fault: CoreFault | undefined }
@@ -16,7 +16,7 @@ type Event =
   | { readonly do: "replace" | "drop"; readonly index: number };
 
 const validators = 7;
-/** Nobody's index: in an edited list. */
+/** An index that no validator has. It appears only in an edited list. */
 const stranger = 99;
 const index = fc.integer({ min: 2, max: validators });
 const count = fc.integer({ min: 0, max: validators });
@@ -66,13 +66,13 @@ function happen(scene: ApplierScene, event: Event): void {
   if (event.do === "replace") for (const peer of peers.slice(event.index - 1, event.index)) scene.join(peer);
 }
 
-/** Other peers in the midst of dialing. */
+/** The peers change while the agent is dialing. */
 const hurried: readonly [Event, number][] = [
   [{ do: "fault", fault: undefined }, 1_000],
   [{ do: "publish", count: 3 }, 0],
 ];
 
-/** Brings everything in order again. */
+/** Clears all faults. */
 function calm(scene: ApplierScene): void {
   scene.core.script = {};
   scene.core.fault = undefined;
@@ -88,7 +88,7 @@ function assertCareful(scene: ApplierScene): void {
       state === "Synced!" && ledgerAgeSeconds < 15 && authenticatedPeers > 0,
       "a reload of a Core that is unwell",
     );
-  // What the agent was told last: Core may change between two answers.
+  // The last state that the agent saw. Core's state may change between two responses.
   let told = "";
   for (const { target, state, complaint } of scene.core.requests) {
     if (target === "/info") told = state;
@@ -102,8 +102,8 @@ function assertCareful(scene: ApplierScene): void {
 }
 
 /**
- * True for an address that may be dialed now: the API shows it, or did when it was last seen, or a list names it that
- * came after the picture was last proven and is known to be old.
+ * True if the agent may dial the address now: either the latest picture has it, or the picture is stale and a list that
+ * arrived after its last proof has it.
  */
 function mayBeDialed({ clock, mounted, picture }: ApplierScene, address: string): boolean {
   const names = (peers: readonly Peer[] | undefined): boolean =>
@@ -115,7 +115,7 @@ function mayBeDialed({ clock, mounted, picture }: ApplierScene, address: string)
   );
 }
 
-/** Notes whom the agent has its Core dial though it may not. */
+/** Records forbidden dials in `wrong`. */
 function watching(wrong: string[]): (core: CoreApi, scene: ApplierScene) => Partial<CoreApi> {
   return (core, scene) => ({
     connect: (ip, port, signal) => {
@@ -125,7 +125,7 @@ function watching(wrong: string[]): (core: CoreApi, scene: ApplierScene) => Part
   });
 }
 
-/** Of each strategy. By hand, `npm run test:histories` draws 3,400. */
+/** Histories per strategy. `npm run test:histories` generates 3,400. */
 const histories = Number(process.env["HISTORIES"] ?? 60);
 
 for (const reload of ["auto", "http", "connect"])
@@ -137,7 +137,7 @@ for (const reload of ["auto", "http", "connect"])
           validators,
           environment: { RELOAD: reload },
           wrap: watching(wrong),
-          // A Core that takes reloads takes the peers of the files.
+          // A Core that supports reloads reads its peers from the files.
           core: supported
             ? { onConfigReload: () => scene.peers.slice(1).map(({ peerString }) => peerString) }
             : {},

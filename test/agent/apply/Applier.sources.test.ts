@@ -8,10 +8,10 @@ import { makeDocument } from "./makeDocument.ts";
 import { makeValidator } from "./makeValidator.ts";
 
 const minute = 60_000;
-/** Nobody's validator, in an edited list. */
+/** A validator that appears only in an edited list. */
 const stranger = makeValidator(66);
 
-/** Answers each of the agent's two questions only after 4 s. */
+/** Delays the responses to `/info` and `/peers` by 4 s. */
 function slowly(core: CoreApi, { clock }: ApplierScene): Partial<CoreApi> {
   const late = async <T>(ask: () => Promise<T>, signal: AbortSignal): Promise<T> => {
     await clock.sleep(4_000, signal);
@@ -26,7 +26,7 @@ function slowly(core: CoreApi, { clock }: ApplierScene): Partial<CoreApi> {
 describe("an applier between its picture and the mounted list", () => {
   const scenes: ApplierScene[] = [];
 
-  /** Beside a healthy Core, with a Core at the stranger's address, too. */
+  /** Opens a scene with a healthy Core, and another Core at the stranger's address. */
   async function open(options: ApplierSceneOptions = {}): Promise<ApplierScene> {
     const scene = await new ApplierScene({ validators: 5, ...options }).startHealthy();
     scene.join(stranger);
@@ -34,7 +34,7 @@ describe("an applier between its picture and the mounted list", () => {
     return scene;
   }
 
-  /** Sees v1 to v4, which are mounted, too, and is connected to them. */
+  /** Opens a scene where the picture and the mounted list have v1 to v4, and Core is connected to them. */
   async function settle(options: ApplierSceneOptions = {}): Promise<ApplierScene> {
     const scene = await open(options);
     scene.publish(scene.peers.slice(0, 4)).mount().run();
@@ -130,7 +130,7 @@ describe("an applier between its picture and the mounted list", () => {
       await scene.clock.advance(phase * 1_000);
       scene.picture.cutOff();
       await scene.clock.advance(1_000);
-      // Without a notification, so that the loop itself has to find it.
+      // Send no notification, so that the loop must find the list itself.
       scene.mounted = mountedNow(scene, scene.peers);
       await scene.clock.advance(58_000);
       assert.equal(scene.states()["v5"], undefined);

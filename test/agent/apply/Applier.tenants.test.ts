@@ -8,7 +8,7 @@ import { makeValidator } from "./makeValidator.ts";
 
 const minute = 60_000;
 
-/** The validator of another namespace, at its address number `turn`. */
+/** A validator in another namespace, with a different address for each `turn`. */
 function restless(turn: number): Peer {
   return makeValidator(99, {
     namespace: "a-tenant",
@@ -34,7 +34,7 @@ describe("an applier with a tenant in another namespace", () => {
     return scene;
   }
 
-  /** The tenant has another address every so many milliseconds, and comes first in the list. */
+  /** Changes the tenant's address at intervals of `every` milliseconds. The tenant is first in the list. */
   async function change(times: number, every: number, listed: readonly Peer[] = scene.peers): Promise<void> {
     for (let turn = 0; turn < times; turn += 1) {
       scene.publish([restless(turn), ...listed]);
@@ -128,7 +128,7 @@ describe("an applier with a tenant in another namespace", () => {
     const planned = planDialing({ self, others: listed, maxDialed: 8 }).map((peer) =>
       listed.findIndex(({ name }) => name === peer.name),
     );
-    // Half of them call by themselves.
+    // Half of them dial the agent's Core.
     for (const index of planned.slice(0, 4)) {
       const core = cores[index];
       if (core) scene.network.connect(core, scene.core.address);

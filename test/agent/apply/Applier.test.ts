@@ -161,7 +161,7 @@ describe("an applier", () => {
   });
 
   it("dials a peer with backoff if Core has no free slot, and reports it as unreached", async () => {
-    // Whom Core drops for want of a slot would call back within seconds, so that it takes no calls either.
+    // No inbound slots: a peer that Core drops for lack of a slot would dial back within seconds.
     const core = { outboundSlots: 4, inboundSlots: 0 };
     const scene = await open({ validators: 30, core }).startHealthy();
     scene.publish().run();
@@ -184,7 +184,7 @@ describe("an applier", () => {
   });
 
   it("needs no further peer if others of the list have Core's slots, as after a rolling restart", async () => {
-    // Whom Core drops calls back, unless its own slots are taken too.
+    // A peer that Core drops dials back, unless its own slots are full too.
     const scene = await open({ validators: 30, core: { inboundSlots: 0 } }).startHealthy();
     for (let index = 3; index <= 30; index += 1)
       scene.network.connect(scene.core, scene.other(index).options.address);
@@ -213,7 +213,7 @@ describe("an applier", () => {
     const requests = scene.core.requests.length;
     await scene.clock.advance(60 * minute);
     assert.equal(scene.log.lines.length, lines);
-    // Two requests each 30 s.
+    // Two requests every 30 s.
     assert.ok(scene.core.requests.length - requests <= 241);
   });
 

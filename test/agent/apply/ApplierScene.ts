@@ -21,11 +21,11 @@ const passphrase = "Test SDF Network ; September 2015";
 
 export interface ApplierSceneOptions {
   readonly environment?: Readonly<Record<string, string>>;
-  /** Of the agent's own Core. */
+  /** Options for the agent's Core. */
   readonly core?: Partial<CoreModelOptions>;
-  /** Validators of testnet, the agent's own, number 1, among them; 4 unless told otherwise. */
+  /** The number of testnet validators, including the agent's own (v1). Defaults to 4. */
   readonly validators?: number;
-  /** Commands that go to this in the place of its Core. */
+  /** Overrides some of the commands that the agent sends to its Core. */
   readonly wrap?: (core: CoreApi, scene: ApplierScene) => Partial<CoreApi>;
 }
 
@@ -35,12 +35,12 @@ function altered(core: CoreApi, changes: Partial<CoreApi>): CoreApi {
 }
 
 /**
- * An applier beside its Core, v1, on a network of Cores that run no agent, in a time of its own. Whose peers count is
- * decided as in an agent, from a picture and a mounted list that the test sets.
+ * An applier and its Core, v1, among Cores that run no agent, in virtual time. It selects peers as an agent does, from
+ * a picture and a mounted list that the test sets.
  */
 export class ApplierScene {
   readonly clock = new VirtualClock();
-  /** Two that have each other close ledgers: so the others need no connections of their own. */
+  /** Two connected Cores can close ledgers, so the other Cores need no connections to each other. */
   readonly network = new FakeNetwork({ quorum: 2 });
   readonly log = new RecordedLog();
   readonly metrics = new RecordedApplyMetrics();
@@ -49,7 +49,7 @@ export class ApplierScene {
   readonly peers: readonly Peer[];
   readonly core: CoreModel;
   readonly probe: ModelProbe;
-  /** What the agent sees in the API; nothing until something is published. */
+  /** The agent's view of the API. There is no picture until the test calls `publish`. */
   readonly picture = new ScriptedPicture(this.clock);
   /** The list that the kubelet has mounted. */
   mounted: MountedDocument | undefined;
@@ -92,21 +92,21 @@ export class ApplierScene {
     });
   }
 
-  /** From now on the API shows everybody unless told otherwise. */
+  /** Makes the API show these peers, by default all of them. */
   publish(peers: readonly Peer[] = this.peers): this {
     this.picture.see(peers);
     this.applier.notify();
     return this;
   }
 
-  /** The kubelet swaps the mounted list: for what the API shows, unless told otherwise. */
+  /** Swaps the mounted list, as the kubelet does. Defaults to the peers that the API shows. */
   mount(peers: readonly Peer[] = this.picture.peers ?? []): this {
     this.mounted = { document: makeDocument(peers), receivedAt: this.clock.monotonic() };
     this.applier.notify();
     return this;
   }
 
-  /** A Core comes up at this peer's address; the one that was there before is gone with all that it knew. */
+  /** Starts a new Core at the peer's address. Discards any previous Core there, with its state. */
   join(peer: Peer, differing: Partial<CoreModelOptions> = {}): CoreModel {
     const before = this.#others.get(peer.peerString);
     if (before) {
@@ -126,7 +126,7 @@ export class ApplierScene {
     return core;
   }
 
-  /** Starts the own Core, connected to v2 and with a ledger closed: healthy. */
+  /** Starts the agent's Core and makes it healthy: connected to v2, with a closed ledger. */
   async startHealthy(): Promise<this> {
     this.core.start();
     this.network.connect(this.core, this.other(2).options.address);
@@ -139,7 +139,7 @@ export class ApplierScene {
     return this;
   }
 
-  /** What the loop rejected with. */
+  /** Stops the loop and returns the reason that it rejected with. */
   async end(reason = new Error("the test ends")): Promise<unknown> {
     this.#stop.abort(reason);
     return this.#ended;
@@ -149,7 +149,7 @@ export class ApplierScene {
     return this.applier.status();
   }
 
-  /** True when Core is connected as these peers call for; those that the API shows unless told otherwise. */
+  /** True if Core has the connections that these peers require. Defaults to the peers that the API shows. */
   isConfirmed(peers: readonly Peer[] = this.picture.peers ?? []): boolean {
     return this.status().confirmed === makeDocument(peers).hash;
   }
@@ -159,7 +159,7 @@ export class ApplierScene {
     return Object.fromEntries(this.status().peers.map(({ name, state }) => [name, state]));
   }
 
-  /** Addresses that the own Core was asked to connect to, in order. */
+  /** The addresses that the agent asked its Core to dial, in order. */
   dialed(): readonly string[] {
     return this.dials().map(({ target }) => {
       const query = new URL(target, "http://core").searchParams;

@@ -11,13 +11,13 @@ import { makeValidator } from "./makeValidator.ts";
 const passphrase = "Test SDF Network ; September 2015";
 
 export interface ConnectingSceneOptions {
-  /** Its own: closed with it. */
+  /** The scene owns this client and closes it. */
   readonly api: RunningAgentOptions["api"];
-  /** Where its validators are; `validators` unless told otherwise. */
+  /** The validators' namespace. Defaults to `validators`. */
   readonly namespace?: string;
   /** The label that the EndpointSlices of this scene carry. */
   readonly selector: string;
-  /** How many run, whether listed or not. */
+  /** The number of running validators, listed or not. */
   readonly validators: number;
 }
 
@@ -39,7 +39,7 @@ export class ConnectingScene {
     selector,
     validators,
   }: ConnectingSceneOptions): Promise<ConnectingScene> {
-    // Few of the many are connected at first: two that have each other close ledgers.
+    // Few Cores are connected at first, so two are enough to close ledgers.
     const network = new FakeNetwork({ quorum: 2 });
     const make = (index: number) => ({
       clock,

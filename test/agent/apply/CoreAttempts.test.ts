@@ -6,14 +6,14 @@ const address = "10.0.0.2:11625";
 const some = new Set([address]);
 const none = new Set<string>();
 
-/** The longest delays. */
+/** Returns a CoreAttempts that always picks the longest delay. */
 function remember(): CoreAttempts {
   const made = new CoreAttempts({ next: () => 1 });
   made.see("first");
   return made;
 }
 
-/** Dials it again each time that it may be, and returns the times between. */
+/** Redials the address as early as allowed, and returns the intervals. */
 function redial(made: CoreAttempts, times: number): readonly number[] {
   const waits: number[] = [];
   for (let now = 0; waits.length < times; now = made.dial(address)?.nextAt ?? 0) {

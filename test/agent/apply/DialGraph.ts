@@ -1,9 +1,9 @@
 import type { Peer } from "../../../lib/contract/Peer.ts";
 import { planDialing } from "../../../agent/apply/planDialing.ts";
 
-/** Who dials whom, as a graph: a connection counts from whichever side it was dialed. */
+/** The graph of dials between validators. A connection counts in both directions. */
 export class DialGraph {
-  /** Indexes into the list, of those whom each dials. */
+  /** For each validator, the list indexes of the peers that it dials. */
   readonly dials: readonly (readonly number[])[];
   readonly #neighbours: readonly Int32Array[];
   readonly #queue: Int32Array;
@@ -20,26 +20,26 @@ export class DialGraph {
     this.#queue = new Int32Array(dials.length);
   }
 
-  /** By how many the one that is dialed most is dialed. */
+  /** The highest number of dials that any validator receives. */
   mostDialed(): number {
     const counts = this.dials.map(() => 0);
     for (const to of this.dials.flat()) counts[to] = (counts[to] ?? 0) + 1;
     return Math.max(0, ...counts);
   }
 
-  /** True when all that are not gone reach one another by way of such. */
+  /** True if the graph is connected after the validators in `gone` are removed. */
   isConnected(gone: ReadonlySet<number> = new Set()): boolean {
     const start = this.dials.findIndex((_, index) => !gone.has(index));
     if (start < 0) return true;
     return this.#reach(start, gone).reached === this.dials.length - gone.size;
   }
 
-  /** Steps from this one to the one farthest from it. */
+  /** Hops from this validator to the farthest validator. */
   eccentricity(from: number): number {
     return this.#reach(from, new Set()).steps;
   }
 
-  /** Steps between the two that are farthest apart. */
+  /** Hops between the two validators that are farthest apart. */
   diameter(): number {
     return this.dials.reduce((longest, _, from) => Math.max(longest, this.eccentricity(from)), 0);
   }
@@ -65,7 +65,8 @@ export class DialGraph {
 }
 
 /**
- * Whom every validator of a list plans to dial. `seen`: how a validator's own list has another, where lists differ.
+ * Builds the graph of all validators' planned dials. If their lists differ, `seen` returns `peer` as it appears in the
+ * list of `from`.
  */
 export function planGraph(
   peers: readonly Peer[],

@@ -1,6 +1,6 @@
 import type { ApplyGauges, ApplyMetrics } from "../../../agent/apply/ApplyReport.ts";
 
-/** Metrics that keep what was counted, each as one line. */
+/** Metrics that record each count as one line. */
 export class RecordedApplyMetrics implements ApplyMetrics {
   readonly counted: string[] = [];
   /** Milliseconds that each confirmation took. */

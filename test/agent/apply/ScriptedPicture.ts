@@ -3,9 +3,9 @@ import type { Peer } from "../../../lib/contract/Peer.ts";
 import type { Clock } from "../../../lib/runtime/Clock.ts";
 import { makeDocument } from "./makeDocument.ts";
 
-/** A picture as a test draws it: none at first, then proven at every moment unless it is cut off. */
+/** A picture that the test sets. It is absent at first, then continuously proven until `cutOff`. */
 export class ScriptedPicture implements PictureView {
-  /** Asking the API has failed once. */
+  /** True once an API request has failed. */
   failed = false;
   readonly #clock: Clock;
   #picture: Picture | undefined;
@@ -18,7 +18,7 @@ export class ScriptedPicture implements PictureView {
     this.#clock = clock;
   }
 
-  /** What the API shows from now on. */
+  /** Makes the API show these peers. */
   see(peers: readonly Peer[], more: Partial<Picture> = {}): void {
     const { hash } = makeDocument(peers);
     if (hash !== this.#hash) this.#changedAt = this.#clock.monotonic();
@@ -26,12 +26,12 @@ export class ScriptedPicture implements PictureView {
     this.#hash = hash;
   }
 
-  /** The API is out of reach from now on, or has been for so many milliseconds. */
+  /** Makes the API unreachable, starting `since` milliseconds ago. */
   cutOff(since = 0): void {
     this.#provenAt = this.#clock.monotonic() - since;
   }
 
-  /** The API is in reach again, and shows the same. */
+  /** Makes the API reachable again, with the same peers. */
   restore(): void {
     this.#provenAt = undefined;
   }

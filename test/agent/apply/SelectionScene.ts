@@ -8,7 +8,7 @@ import { VirtualClock } from "../../lib/runtime/VirtualClock.ts";
 import { makeDocument } from "./makeDocument.ts";
 import { ScriptedPicture } from "./ScriptedPicture.ts";
 
-/** A selection between a picture and a mounted list that the test sets, in a time of its own. */
+/** A selection between a picture and a mounted list that the test sets, in virtual time. */
 export class SelectionScene {
   readonly clock = new VirtualClock();
   readonly log = new RecordedLog();
@@ -22,7 +22,7 @@ export class SelectionScene {
     this.selection = new PeerSelection({ picture, mounted, staticPeers, clock, log });
   }
 
-  /** The list that is mounted from now on. */
+  /** Replaces the mounted list. */
   mount(peers: readonly Peer[]): void {
     this.mounted = { document: makeDocument(peers), receivedAt: this.clock.monotonic() };
   }
@@ -36,7 +36,7 @@ export class SelectionScene {
     return this.selection.status().differs;
   }
 
-  /** Sees these peers for a minute, is cut off then, and has found that its picture is too old. */
+  /** Shows these peers for a minute, then cuts off the API until the selection finds the picture stale. */
   async growOld(peers: readonly Peer[]): Promise<this> {
     this.picture.see(peers);
     await this.clock.advance(60_000);

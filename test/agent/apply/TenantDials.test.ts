@@ -10,7 +10,7 @@ function connection(differing: Partial<CorePeer> = {}): CorePeer {
   return { address: peer.peerString, direction: "outbound", authenticated: true, id: "", ...differing };
 }
 
-/** What is left of one dial at 0, when no peer is planned, after so many milliseconds. */
+/** Dials once at time 0 and plans no peer. Returns `isConnected` for each dial left after `after` milliseconds. */
 function left(after: number, ...connections: readonly CorePeer[]): readonly boolean[] {
   const dials = new TenantDials();
   dials.dialed(peer, 0);

@@ -20,7 +20,7 @@ function look(
   return decideHealth({ ok: true, value: makeInfo(differing) }, own, previous?.proof, now);
 }
 
-/** Two looks, with a ledger closed between. */
+/** Checks health twice. A ledger closes between the checks, unless Core is at genesis. */
 function twice(differing: Partial<CoreInfo>, own?: typeof lab): Health {
   const { ledgerNumber } = makeInfo(differing);
   const next = { ...differing, ledgerNumber: ledgerNumber + (ledgerNumber > 1 ? 1 : 0) };

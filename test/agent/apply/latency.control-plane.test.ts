@@ -13,7 +13,7 @@ import { makeValidator } from "./makeValidator.ts";
 
 const control = await useControlPlane(import.meta.url);
 /**
- * One more validator each time. In `npm test` the median is held, by hand (`npm run test:confirmation`) the 99th
+ * Each round adds a validator. `npm test` checks the median, and `npm run test:confirmation` checks the 99th
  * percentile.
  */
 const strict = process.env["LATENCY"] === "strict";
@@ -21,7 +21,7 @@ const rounds = strict ? 80 : 20;
 const selector = "latency.example.org/validators=here";
 const forever = new AbortController().signal;
 
-/** An API server that is out of reach. */
+/** A client of an unreachable API server. */
 async function unreachable(): Promise<HttpKubeApi> {
   const connection = {
     server: new URL(`https://127.0.0.1:${await freePort()}`),
@@ -31,7 +31,7 @@ async function unreachable(): Promise<HttpKubeApi> {
   return new HttpKubeApi({ connection, clock: systemClock });
 }
 
-/** Milliseconds from each change, to one more validator, until Core is connected to that one. */
+/** Adds one validator at a time, and returns the milliseconds that Core took to connect to each. */
 async function measure(
   scene: ConnectingScene,
   change: (count: number) => Promise<unknown>,
@@ -41,7 +41,7 @@ async function measure(
   await eventually("Core is connected", patience, () => scene.confirmed() !== undefined);
   const took: number[] = [];
   for (let count = 3; count < 3 + rounds; count += 1) {
-    // Changes come at moments of their own, not right after the last look at Core.
+    // Make each change at a random time, not right after the agent last checked Core.
     await systemClock.sleep(100 + Math.random() * 400, forever);
     const before = scene.confirmed();
     const start = performance.now();

@@ -3,7 +3,7 @@ import type { Peer } from "../../../lib/contract/Peer.ts";
 import { hashPeers, renderPeers } from "../../../lib/contract/renderPeers.ts";
 import { parseRevision } from "../../../lib/contract/revision.ts";
 
-/** A document as it is after its schema. */
+/** A document in its parsed form. */
 export function makeDocument(peers: readonly Peer[], revision = "1.1"): PeerDocument {
   const parsed = parseRevision(revision);
   if (!parsed) throw new RangeError(`${revision} is no revision`);

@@ -1,6 +1,6 @@
 import type { Peer } from "../../../lib/contract/Peer.ts";
 
-/** A static peer at 192.0.2.INDEX, as STATIC_PEERS gives it: of no namespace, no pod and no network. */
+/** A static peer at 192.0.2.INDEX, as read from STATIC_PEERS. It has no namespace, pod or network. */
 export function makeExternal(index: number): Peer {
   const ip = `192.0.2.${index}`;
   const peerString = `${ip}:11625`;

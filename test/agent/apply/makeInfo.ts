@@ -1,6 +1,6 @@
 import type { CoreInfo } from "../../../lib/contract/AgentStatus.ts";
 
-/** What a Core of testnet says that is well, but for what differs. */
+/** The info of a healthy testnet Core, with `differing` as overrides. */
 export function makeInfo(differing: Partial<CoreInfo> = {}): CoreInfo {
   return {
     state: "Synced!",

@@ -9,7 +9,7 @@ function formOneNetwork(foreign: Partial<Peer>): void {
   const peers = clusters.map((cluster, index) =>
     makeValidator(index, { name: `core-${index % 20}`, namespace: "validators", cluster: `c${cluster}` }),
   );
-  // Nobody sees the name of its own cluster.
+  // A validator's list has no cluster name for peers in its own cluster.
   const seen = (from: Peer, { cluster, ...peer }: Peer): Peer =>
     cluster === undefined || cluster === from.cluster ? peer : { ...peer, ...foreign, cluster };
   const graph = planGraph(peers, 8, seen);

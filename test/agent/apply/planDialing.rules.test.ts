@@ -8,17 +8,17 @@ import { planGraph } from "./DialGraph.ts";
 import { makeExternal } from "./makeExternal.ts";
 import { makeValidator } from "./makeValidator.ts";
 
-/** As the agent's default. */
+/** The agent's default. */
 const maxDialed = 8;
-/** Nobody is dialed by more, and so nobody's coming or going concerns more. */
+/** The most validators that may dial one peer, and so the most that adding or removing a peer affects. */
 const mostDialed = 40;
 
-/** Steps between any two: the whole of N is within reach of 8 x 8 x … dials, and two more. */
+/** The most hops allowed between two validators: each hop reaches 8 times as many, plus two hops of slack. */
 function maxDiameter(count: number): number {
   return 2 + Math.log(count) / Math.log(8);
 }
 
-/** As many as one finds them: fewer rather than more. Names as people give them, in one namespace or several. */
+/** Realistic fleets: mostly small, with typical names, in one or more namespaces. */
 function validators(maxLength: number): fc.Arbitrary<readonly Peer[]> {
   const shape = fc.record({
     size: fc.integer({ min: 0, max: 1_000 }),
@@ -42,13 +42,13 @@ function addresses(peers: readonly AnyPeer[]): readonly string[] {
   return peers.map(({ peerString }) => peerString).sort();
 }
 
-/** Each of them with a probability of one in ten. */
+/** Picks each index with a probability of one in ten. */
 function drawTenth(count: number, random: SeededRandom): ReadonlySet<number> {
   return new Set(Array.from({ length: count }, (_, index) => index).filter(() => random.chance(0.1)));
 }
 
 const someRuns = { numRuns: 25 };
-/** By hand, `npm run test:dialing` takes 10,000. */
+/** `npm run test:dialing` uses 10,000. */
 const many = Number(process.env["VALIDATORS"] ?? 2_000);
 
 describe("the planned peers of each validator", () => {
@@ -74,7 +74,7 @@ describe("the planned peers of each validator", () => {
     );
   });
 
-  it("depend on the list alone, in any order", () => {
+  it("depend only on the list, in any order", () => {
     fc.assert(
       fc.property(validators(200), fc.nat(), (peers, seed) => {
         const random = new SeededRandom(seed);
@@ -159,7 +159,7 @@ describe("the planned peers of each validator", () => {
     const tried = Array.from({ length: 1_671 }, (_, index) =>
       makeValidator(1_000 + index, { name: `m${index}`, namespace: "mallory" }),
     );
-    // The 40 that most of the 20 would dial, were each of them the only stranger.
+    // Pick the 40 strangers that the most of the 20 honest validators would dial, trying one stranger at a time.
     const outranks = (stranger: Peer): number =>
       honest.filter((_, index) => planOf([...honest, stranger], index).includes(stranger)).length;
     const chosen = tried
@@ -221,7 +221,7 @@ describe("the planned peers of each validator", () => {
     assert.ok(graph.isConnected());
     assert.ok(graph.mostDialed() <= mostDialed);
     for (let round = 0; round < 100; round += 1) assert.ok(graph.isConnected(drawTenth(many, random)));
-    // The ways from a twentieth end at everyone.
+    // Check the paths from every twentieth validator to all others.
     for (let from = 0; from < many; from += 20) assert.ok(graph.eccentricity(from) <= maxDiameter(many));
   });
 });

@@ -6,7 +6,7 @@ import { StartingFleet, type PodStart } from "./StartingFleet.ts";
 /** Milliseconds from the last start of a Core until all are in one component that closes ledgers. */
 const bound = 15_000;
 const longestSpread = 6_000;
-/** How often each size is drawn by `npm run test:starts`, 500 times in all; in `npm test` a fifth as often. */
+/** Each size and its number of runs in `npm run test:starts`, 500 in total. `npm test` does a fifth of the runs. */
 const sizes = [
   [3, 340],
   [9, 70],

@@ -140,7 +140,7 @@ describe("Core's admin HTTP", () => {
         await api.connect("10.0.0.2", 1, never),
       ])
         assert.equal(reasonOf(result), reason);
-      // Whatever form it has, a text that is no error may be a future Core's answer to config-reload.
+      // Any text that is not an error could be a future Core's response to config-reload.
       assert.equal(reasonOf(await api.configReload(never)), fault === "plain-text" ? "ok" : reason);
       core.model.fault = undefined;
       assert.equal(reasonOf(await api.info(never)), "ok");

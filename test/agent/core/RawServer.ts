@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { createServer } from "node:net";
 import type { AddressInfo, Socket } from "node:net";
 
-/** A server that does with each request whatever a test says, down to the bytes; nothing of it is HTTP by itself. */
+/** A TCP server that lets the test write every byte of a response. It adds no HTTP framing. */
 export class RawServer {
   /** Path and query of each request, in the order they came. */
   readonly requests: string[] = [];

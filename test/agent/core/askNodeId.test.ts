@@ -34,7 +34,7 @@ class XdrReader {
 }
 
 /**
- * What stellar-core 27.1.0 answered: its HELLO, and the error "wrong protocol version". Then it closed the connection.
+ * The response of stellar-core 27.1.0: its HELLO and the error "wrong protocol version". It then closed the connection.
  */
 const recorded = Buffer.from(
   "gAABHAAAAAAAAAAAAAAAAAAAAA0AAAAbAAAAKQAAACjO4DAtWYRNMr3KkVyCA91Esz+7ftwZBR6jer7fKOzUcgAAAAd2MjcuMS4w" +
@@ -47,7 +47,7 @@ const recorded = Buffer.from(
 
 const nodeId = "GAURYURFXUREL5FIISK6QEZ3EEG7MRQ35M754UOV47T2GJII47R56ANA";
 
-/** The same HELLO of a Core whose version's text is another. */
+/** The recorded HELLO with a different version string. */
 function helloOf(versionText: string): Buffer {
   const [start, versionAt, portAt, end] = [4, 64, 76, 288];
   const text = Buffer.alloc(4 + 4 * Math.ceil(versionText.length / 4));
@@ -62,7 +62,7 @@ function helloOf(versionText: string): Buffer {
 describe("the question for a node id", () => {
   let server: Server | undefined;
 
-  /** Something that listens for peers. */
+  /** Starts a server that stands in for a peer port. */
   async function listen(answer: (socket: Socket, received: Buffer) => void): Promise<string> {
     server = createServer((socket) => {
       socket.on("error", () => undefined);

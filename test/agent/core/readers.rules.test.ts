@@ -18,7 +18,7 @@ function answer(body: string): CoreAnswer {
   return { status: 200, body };
 }
 
-/** The value with what stands at `path` put in place. */
+/** Returns a copy of `value` with `put` at the given path. */
 function replaceAt(value: unknown, [key, ...rest]: readonly string[], put: unknown): unknown {
   if (key === undefined) return put;
   const fields = (Array.isArray(value) ? [...(value as unknown[])] : { ...(value as object) }) as Record<

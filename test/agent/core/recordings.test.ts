@@ -11,7 +11,7 @@ const versions = ["19.0.1", "27.1.0"] as const;
 
 type Reader = (answer: CoreAnswer) => CoreResult<unknown>;
 
-/** Which reader the product would give an answer to; the rest is read as one to config-reload, which takes any form. */
+/** The product's reader for each request. Other responses go to the config-reload reader, which accepts any format. */
 const readers: readonly (readonly [RegExp, Reader])[] = [
   [/ \/info(\?|$)|^offline-info$/, readInfo],
   [/ \/peers(\?|$)/, readPeers],
@@ -24,7 +24,7 @@ interface Refusal {
   readonly matches: (exchange: Exchange) => boolean;
 }
 
-/** What the readers refuse on purpose; all else that was recorded they read. The first that matches counts. */
+/** Recorded responses that the readers deliberately reject. They accept all others. The first match wins. */
 const refusals: readonly Refusal[] = [
   {
     what: "a command that Core does not know, or not when it stands alone",
@@ -70,7 +70,7 @@ for (const version of versions) {
   const answered = readRecording(version).exchanges.filter(({ body }) => body !== undefined);
 
   describe(`what stellar-core ${version} was recorded to answer, and the product's readers`, () => {
-    it("is read, each body of it, but for what is refused on purpose", () => {
+    it("every body is parsed, unless it is deliberately refused", () => {
       for (const exchange of answered) {
         const refusal = refusals.find(({ matches }) => matches(exchange));
         const result = read(exchange);
@@ -145,7 +145,7 @@ it("each refusal on purpose was recorded", () => {
   for (const { matches, what } of refusals) assert.ok(all.some(matches), what);
 });
 
-it("pending peers, callers of which nobody knows the port yet among them, were recorded", () => {
+it("pending peers were recorded, including callers whose port is not yet known", () => {
   const all = readRecording("27.1.0").exchanges.flatMap(({ body = "", request }) => {
     const result = request.includes(" /peers") ? readPeers({ status: 200, body }) : undefined;
     return result?.ok ? result.value.connections : [];
@@ -163,7 +163,7 @@ interface InfoBody {
     readonly startedOn: string;
     readonly ledger: { readonly age: number; readonly num: number };
     readonly peers: { readonly authenticated_count: number; readonly pending_count: number };
-    /** Before the first ledger it has no phase and no figures. */
+    /** Has no phase or counts before the first ledger. */
     readonly quorum: { readonly qset: Readonly<Record<string, unknown>> };
   };
 }

@@ -10,7 +10,7 @@ import { eventually, patience } from "../../lib/runtime/eventually.ts";
 import { objects } from "./objects.ts";
 import { RunningDiscovery } from "./RunningDiscovery.ts";
 
-// Alone: the CRD of others is not taken away.
+// Use a dedicated server, so that deleting the CRD does not affect other tests.
 const control = await useControlPlane(import.meta.url, { alone: true });
 const { node, slice, endpoint } = objects;
 const enabled = { [labels.injection]: "enabled" };
@@ -75,13 +75,14 @@ describe("Discovery on a real API server", { skip: control.skip, timeout: 240_00
   });
 
   it("keeps using StellarNodes if their CRD is deleted and created again", async () => {
-    // It notices when its watch ends: sooner with a shorter one.
+    // Discovery notices only when its watch ends, so use a shorter watch.
     await running.stop();
     running = new RunningDiscovery(api, systemClock, { pollInterval: 5_000 });
     await shows("a@10.0.0.1:11625", "b@10.0.0.2:11625");
     await removeDefinition();
     await eventually("it notices", 40_000, () => running.failing.get("StellarNode") === true);
-    // The server deletes the objects first, and says so. What that leaves is proven no more, and so never published.
+    // The server first deletes the objects and reports that. The resulting picture is no longer proven, so it is never
+    // published.
     await shows();
     await eventually("it grows old", patience, () => running.discovery.age() > 3_000);
     assert.equal(source(), "stellarnodes");

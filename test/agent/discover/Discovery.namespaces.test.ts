@@ -25,7 +25,7 @@ class Scene {
   readonly api = new TroubledApi(this.clock);
   readonly running: RunningDiscovery;
 
-  /** Validators in `val`, the agent's own namespace, and in `far`, and the labels that these have. */
+  /** Creates the agent's enabled namespace `val` and the unlabeled namespace `far`, each with a validator. */
   constructor(t: TestContext, settings: Partial<SourceSettings> = {}, prepare?: (api: TroubledApi) => void) {
     this.api.put(namespace("val", "enabled"), namespace("far"));
     this.api.put(...validator("a", "val", "10.0.0.1"), ...validator("b", "far", "10.0.0.2"));

@@ -34,7 +34,7 @@ describe("Discovery of load balancers", () => {
     assert.equal(requests(), 2, "one list and one watch");
     api.put(node("a"));
     await clock.advance(3 * 60 * minute);
-    // The watch goes on, an hour at a time: who turns the annotation on and off causes no lists.
+    // The watch continues, an hour at a time, so toggling the annotation causes no list requests.
     assert.deepEqual([running.peers(), requests()], [["a@10.0.0.1:11625"], 5]);
   });
 

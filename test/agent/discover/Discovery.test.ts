@@ -351,7 +351,7 @@ describe("Discovery with any API failure", () => {
     ),
     seconds: fc.integer({ min: 0, max: 90 }),
   });
-  // That namespaces may not be read is an answer: then those of others do not count.
+  // A 403 for namespaces is a valid result: peers in other namespaces then do not count.
   const trouble = steps.filter(({ kind, trouble }) => kind !== "Namespace" || trouble !== 403);
 
   it("never removes a peer because of errors", async () => {

@@ -5,14 +5,14 @@ import type { KubeApi } from "../../../lib/kube/KubeApi.ts";
 import type { Clock } from "../../../lib/runtime/Clock.ts";
 import { Heartbeat } from "../../../lib/runtime/Heartbeat.ts";
 
-/** A Discovery that runs, with all that it says and does written down. */
+/** Runs a Discovery and records everything that it logs and does. */
 export class RunningDiscovery {
   readonly discovery: Discovery;
   readonly heartbeat: Heartbeat;
   readonly lines: (LogFields & { readonly level: string })[] = [];
   readonly failing = new Map<string, boolean>();
   changes = 0;
-  /** How often a picture was made. */
+  /** The number of pictures built. */
   pictures = 0;
   readonly #stop = new AbortController();
   readonly #done: Promise<unknown>;
@@ -70,12 +70,12 @@ export class RunningDiscovery {
     return this.lines.filter((line) => level === undefined || line.level === level).map((line) => line.event);
   }
 
-  /** The levels of what was said of one event. */
+  /** The levels of the log lines for one event. */
   levels(event: string): readonly string[] {
     return this.lines.filter((line) => line.event === event).map(({ level }) => level);
   }
 
-  /** Ends it; rejects with what it failed with, if it did. */
+  /** Stops the Discovery. Rejects with its error if it failed. */
   async stop(): Promise<void> {
     this.#stop.abort(new Error("the test is over"));
     await this.#done;

@@ -13,7 +13,7 @@ function refusal(status: number, retryAfter?: number): ApiError {
   return new ApiError({ status, reason: "Failed", message, ...(retryAfter !== undefined && { retryAfter }) });
 }
 
-/** Looks for 404s, of an API whose answer a test may change. */
+/** Checks for 404s from an API whose response the test can change. */
 function start(t: TestContext, answer: ApiError) {
   const clock = new VirtualClock();
   const scene = { clock, answer, asked: [] as { readonly at: number; readonly options: ListOptions }[] };

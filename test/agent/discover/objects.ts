@@ -25,7 +25,7 @@ export interface SliceShape {
 export interface EndpointShape {
   readonly pod?: string;
   readonly ready?: boolean;
-  /** The same as `ready` unless it is given. */
+  /** Defaults to `ready`. */
   readonly serving?: boolean;
   readonly terminating?: boolean;
 }
@@ -34,12 +34,12 @@ export interface BalancerShape {
   readonly namespace?: string;
   /** The Service's own port for peers. */
   readonly port?: number;
-  /** As Kubernetes has it: `ip` or `hostname`. */
+  /** In the Kubernetes format: `ip` or `hostname`. */
   readonly ingress?: readonly unknown[];
 }
 
 export const objects = {
-  /** A Service of type LoadBalancer, without an address unless it is given one. */
+  /** A Service of type LoadBalancer. It has no address by default. */
   balancer: (name: string, { namespace = "val", port = 11_625, ingress = [] }: BalancerShape = {}) => ({
     apiVersion: "v1",
     kind: "Service",

@@ -6,9 +6,7 @@ import { readLoadBalancer } from "../../../agent/discover/read/readLoadBalancer.
 import { readStellarNode } from "../../../agent/discover/read/readStellarNode.ts";
 import type { Picture } from "../../../agent/Picture.ts";
 
-/**
- * What discovery makes of objects as the API has them, in all namespaces; without `nodes`, by source `endpointslices`.
- */
+/** Builds discovery's picture from API objects in all namespaces. Without `nodes`, the source is `endpointslices`. */
 export function picture(observed: {
   readonly nodes?: readonly unknown[];
   readonly slices?: readonly unknown[];

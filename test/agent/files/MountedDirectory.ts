@@ -2,9 +2,7 @@ import { mkdir, mkdtemp, readdir, rename, rm, symlink, unlink, writeFile } from 
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
-/**
- * A directory into which files come as the kubelet brings a ConfigMap's: whole sets, by a swap of the link `..data`.
- */
+/** A directory that updates like a ConfigMap volume: a swap of the `..data` link replaces all files at once. */
 export class MountedDirectory {
   readonly path: string;
   #set: string | undefined;
@@ -19,8 +17,8 @@ export class MountedDirectory {
   }
 
   /**
-   * Writes the new set beside the old one, swaps the link, brings the visible names up to date, and removes the old
-   * set. No files at all: an optional ConfigMap was deleted.
+   * Writes the new set beside the old set, swaps the link, updates the visible names, and removes the old set. An empty
+   * set means that an optional ConfigMap was deleted.
    */
   async swap(files: Readonly<Record<string, string>>): Promise<void> {
     const old = this.#set;

@@ -13,7 +13,7 @@ import { makeValidator } from "../apply/makeValidator.ts";
 import { MountedDirectory } from "./MountedDirectory.ts";
 import { RecordedMountedMetrics } from "./RecordedMountedMetrics.ts";
 
-/** Well under the 15 s after which everything is read anyway: so that only the watch can have seen it. */
+/** Well under the 15 s between periodic reads, so only the watch can have seen the change. */
 const soon = 5_000;
 
 function files(count: number, revision: string): Readonly<Record<string, string>> {
@@ -58,7 +58,7 @@ class Scene {
     await eventually(`a refusal: ${reason}`, soon, () => this.list.status().refusal?.reason === reason);
   }
 
-  /** What the loop rejected with. */
+  /** Stops the loop and returns the reason that it rejected with. */
   async end(reason = new Error("the test ends")): Promise<unknown> {
     this.#stop.abort(reason);
     return this.#ended;
@@ -155,7 +155,7 @@ describe("the list in a mounted directory", () => {
     await scene.has("1.1");
     await mounted.swap(files(1, "1.2"));
     await scene.has("1.2");
-    // Within the set, which nobody watches.
+    // Write inside the set's directory, which is not watched.
     await writeFile(join(mounted.path, "..data", "revision"), "1.3");
     await eventually("it reads again", soon, async () => {
       await clock.advance(15_000);

@@ -9,10 +9,10 @@ import { makeValidator } from "../apply/makeValidator.ts";
 import { MountedDirectory } from "./MountedDirectory.ts";
 import { RecordedMountedMetrics } from "./RecordedMountedMetrics.ts";
 
-/** By hand, `npm run test:swaps` does a hundred thousand. */
+/** `npm run test:swaps` does 100,000. */
 const swaps = Number(process.env["SWAPS"] ?? 300);
 
-/** The n-th set: as many peers as its revision says, so that a mixture of two sets shows. */
+/** The nth set. Its peer count depends on its revision, so the test can detect a mix of two sets. */
 function setOf(number: number): Readonly<Record<string, string>> {
   const peers = Array.from({ length: 1 + (number % 17) }, (_, index) => makeValidator(index + 1));
   return { ...renderPeers(peers), revision: `1.${number}` };
@@ -28,7 +28,7 @@ describe(`${swaps} swaps of the mounted directory, 1 to 20 ms apart`, () => {
   let newest = 0;
   let seen = 0;
 
-  /** What is applied must have been whole at some time, and never goes back. */
+  /** Checks that the current document comes from one complete set, and that its revision never decreases. */
   function look(): void {
     const document = list.current()?.document;
     if (!document) return;

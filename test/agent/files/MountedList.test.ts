@@ -38,7 +38,7 @@ class Scene {
   readonly #stop = new AbortController();
   readonly #ended = this.list.run(this.#stop.signal).catch((error: unknown) => error);
 
-  /** Mounts this, and lets it be read. */
+  /** Mounts the content and lets the loop read it. */
   async put(content: MountedFiles | Error | undefined): Promise<void> {
     this.directory.put(content);
     await this.clock.advance(0);

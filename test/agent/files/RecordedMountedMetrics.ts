@@ -1,9 +1,9 @@
 import type { MountedMetrics } from "../../../agent/files/MountedList.ts";
 
-/** Metrics of the mounted list that keep what was counted, each as one line. */
+/** Metrics of the mounted list that record each count as one line. */
 export class RecordedMountedMetrics implements MountedMetrics {
   readonly counted: string[] = [];
-  /** Why what is mounted now is refused. */
+  /** Why the currently mounted list is refused. */
   refused: string | undefined;
 
   listReceived(): void {

@@ -1,19 +1,19 @@
 import type { DirectoryAccess, MountedFiles } from "../../../agent/files/readMountedFiles.ts";
 
-/** A mounted directory that holds what a test puts there, and says so at once. */
+/** A mounted directory whose content the test sets. It reports changes immediately. */
 export class ScriptedDirectory implements DirectoryAccess {
-  /** What a reading waits for between the files and its end. */
+  /** A read awaits this after it gets the files and before it returns. */
   pause: () => Promise<void> = () => Promise.resolve();
   #content: MountedFiles | Error | undefined;
   #onEvent: (() => void) | undefined;
 
-  /** The kubelet swaps the files; an error is what reading them fails with. */
+  /** Swaps the files, as the kubelet does. If `content` is an error, reads fail with it. */
   put(content: MountedFiles | Error | undefined): void {
     this.#content = content;
     this.#onEvent?.();
   }
 
-  /** Something happened in the directory, and it holds what it held. */
+  /** Reports an event without changing the content. */
   touch(): void {
     this.#onEvent?.();
   }

@@ -79,7 +79,7 @@ describe(
         `from the Lease to the first write: ${successions} times, median ${p50.toFixed(0)} ms, most ${max.toFixed(0)} ms, refused ${refusals} times on the way`,
       );
       assert.ok(p50 < 200, `${p50} ms`);
-      // Other tests may hold a write up. A leader that waited for its next regular look would take seconds.
+      // Other tests may delay a write. A leader that waited for its next periodic check would take seconds.
       assert.ok(max < 1_000, `${max} ms`);
     });
 
@@ -146,7 +146,7 @@ describe(
     });
 
     it("the server accepts the largest possible list, and refuses one that is not cut", async () => {
-      // Of the same length each, but for a few.
+      // Nearly all entries have the same length.
       const most = fitList(peers(10_000), 1024 * 1024).peers.length - 20;
       await leading(most);
       assert.equal((await stored()).data?.["peer_count"]?.trim(), String(most));

@@ -16,7 +16,7 @@ import { makeStored } from "./makeStored.ts";
 
 const three = [makePeer(1), makePeer(2), makePeer(3)];
 
-/** A publisher in its term, against an API of its own. */
+/** A publisher during its term, with a dedicated API. */
 class Scene {
   readonly clock = new VirtualClock();
   readonly api = new TroubledApi(this.clock);
@@ -94,7 +94,7 @@ class Scene {
     return this.stored()?.data?.["revision"];
   }
 
-  /** Of the Events on the agent's pod. */
+  /** The reasons of the Events on the agent's pod. */
   reasons(): readonly string[] {
     return this.events.map((event) => event.reason);
   }

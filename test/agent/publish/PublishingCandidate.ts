@@ -13,11 +13,11 @@ export interface PublishingCandidateOptions {
   readonly connection: KubeConnection;
   /** NAMESPACE/POD/UID */
   readonly identity: string;
-  /** Where the list and the Lease are. */
+  /** The namespace of the list and the Lease. */
   readonly namespace: string;
 }
 
-/** An agent's left half without discovery: it stands for election and publishes the peers that it is given. */
+/** An agent's publishing half, without discovery. It stands for election and publishes the peers that the test sets. */
 export class PublishingCandidate {
   readonly log = new RecordedLog();
   readonly events: PodEvent[] = [];
@@ -74,7 +74,7 @@ export class PublishingCandidate {
     return this;
   }
 
-  /** Sees these from now on. */
+  /** Sets the peers and notifies the publisher. */
   see(peers: readonly Peer[]): void {
     this.peers = peers;
     this.publisher.notify();

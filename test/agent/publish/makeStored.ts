@@ -3,7 +3,7 @@ import type { Peer } from "../../../lib/contract/Peer.ts";
 import { hashPeers, renderPeers } from "../../../lib/contract/renderPeers.ts";
 import type { ConfigMap } from "../../../lib/kube/KubeObject.ts";
 
-/** The ConfigMap as an agent leaves it under `EPOCH.SEQUENCE`. */
+/** The ConfigMap as an agent writes it. `revision` is `EPOCH.SEQUENCE`. */
 export function makeStored(peers: readonly Peer[], revision: string): ConfigMap {
   const data: Readonly<Record<string, string>> = { ...renderPeers(peers), revision };
   return {

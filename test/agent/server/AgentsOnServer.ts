@@ -24,7 +24,7 @@ export class AgentsOnServer {
     this.fleet = new ValidatorFleet(admin, chart.validators);
   }
 
-  /** With an empty list and a free Lease, as the provisioner makes them. */
+  /** Installs the chart, and creates an empty list and a free Lease as the provisioner does. */
   static async install(control: ControlPlane, fenced = true): Promise<AgentsOnServer> {
     const admin = new HttpKubeApi({ connection: control.adminConnection, clock: systemClock });
     const chart = await InstalledChart.install(control, admin, [`fencing.enabled=${fenced}`]);
@@ -46,7 +46,7 @@ export class AgentsOnServer {
     return new AgentsOnServer(control, admin, chart);
   }
 
-  /** One more agent, in a pod of its own; `reach`: by another way than straight. */
+  /** Starts another agent in its own pod. `reach` replaces the direct connection to the server. */
   async start(
     reach = (token: string): KubeConnection => this.#control.connection(token),
     environment: Readonly<Record<string, string>> = {},
@@ -60,12 +60,12 @@ export class AgentsOnServer {
     return agent;
   }
 
-  /** Resolves with the one that leads. */
+  /** Resolves with the leader. */
   async leader(within: number): Promise<RunningAgent> {
     return eventually("an agent leads", within, () => this.agents.find((agent) => agent.leads()));
   }
 
-  /** Out of the list of agents, having been stopped or crashed. */
+  /** Removes a stopped or crashed agent from `agents`. */
   forget(agent: RunningAgent): void {
     this.agents.splice(this.agents.indexOf(agent), 1);
   }

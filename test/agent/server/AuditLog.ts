@@ -1,6 +1,6 @@
 import { open } from "node:fs/promises";
 
-/** Each request once, when it arrives: a watch too, however long it then lasts. */
+/** Logs each request once, on arrival, including long-running watches. */
 const policy = {
   apiVersion: "audit.k8s.io/v1",
   kind: "Policy",
@@ -15,18 +15,18 @@ interface AuditEvent {
   readonly objectRef?: { readonly resource?: string; readonly name?: string };
 }
 
-/** A request, as the API server's audit log has it. */
+/** A request in the API server's audit log. */
 export interface AuditedRequest {
   readonly verb: string;
   readonly resource: string;
-  /** Of the object; of a list or watch, the one that it is narrowed to. */
+  /** The object's name. For a list or watch, the name that it selects. */
   readonly name: string;
   readonly user: string;
-  /** Of a token that is bound to a pod. */
+  /** The pod that the token is bound to, if any. */
   readonly pod: string | undefined;
 }
 
-/** What an API server that was started with `AuditLog.policy` has been asked, from a moment on. */
+/** Reads the audit log of an API server that was started with `AuditLog.policy`. */
 export class AuditLog {
   static readonly policy = policy;
   readonly #path: string;

@@ -10,17 +10,17 @@ import { systemRandom } from "../../../lib/runtime/Random.ts";
 import { RecordedLog } from "../../lib/kube/election/RecordedLog.ts";
 
 export interface RunningAgentOptions {
-  /** Its own: closed with it. */
+  /** The agent owns this client and closes it. */
   readonly api: KubeApi & { readonly close: () => void };
   /** NAMESPACE/POD/UID */
   readonly identity: string;
-  /** Where the list and the Lease are. */
+  /** The namespace of the list and the Lease. */
   readonly peers: string;
-  /** Settings of its own. */
+  /** Additional settings. */
   readonly environment?: Readonly<Record<string, string>>;
-  /** By default, no name resolves and nobody answers. */
+  /** By default, no name resolves and no peer responds. */
   readonly probe?: PeerProbe;
-  /** Kept by others. */
+  /** A log that the caller owns. */
   readonly log?: RecordedLog;
 }
 
@@ -29,7 +29,7 @@ const nobody: PeerProbe = {
   identify: () => Promise.reject(new Error("nobody answers here")),
 };
 
-/** A whole agent over a connection of its own, beside a Core that does not answer unless told otherwise. */
+/** A complete agent with its own API connection. By default, its Core does not respond. */
 export class RunningAgent {
   readonly log: RecordedLog;
   readonly identity: string;
@@ -95,7 +95,7 @@ export class RunningAgent {
     return this.status().discovery.hash;
   }
 
-  /** Of its Core. */
+  /** The verdict on its Core. */
   verdict(): string {
     return this.status().apply.core.verdict;
   }
@@ -104,14 +104,14 @@ export class RunningAgent {
     return this.log.about("leader.acquired").length > this.log.about("leader.lost").length;
   }
 
-  /** In good order: hands the Lease back if it holds it. */
+  /** Stops the agent gracefully. It releases the Lease if it holds it. */
   async stop(): Promise<void> {
     this.#stop.abort(new Error("stopped by the test"));
     await this.#ended;
     this.#api.close();
   }
 
-  /** Without a word to the server: its connection is gone first. */
+  /** Closes the connection first, so the agent stops without notifying the server. */
   async crash(): Promise<void> {
     this.#api.close();
     this.#stop.abort(new Error("crashed by the test"));

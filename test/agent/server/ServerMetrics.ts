@@ -3,9 +3,9 @@ import { callServer } from "../../control-plane/callServer.ts";
 /** What an API server has counted for one resource since it started. */
 export interface ServerCount {
   readonly requests: number;
-  /** Of bodies: answers, and the events of watches. */
+  /** Bytes of response bodies and watch events. */
   readonly bytes: number;
-  /** The part of them that answered a GET of one object. */
+  /** The part of `bytes` sent in response to GETs of single objects. */
   readonly read: number;
 }
 
@@ -20,9 +20,7 @@ const kinds: Readonly<Record<string, string>> = {
   Event: "events",
 };
 
-/**
- * A kube-apiserver's own word on its load: its /metrics, by resource. A watch counts as a request when it has ended.
- */
+/** Reads a kube-apiserver's load from its /metrics, by resource. A watch counts as a request when it ends. */
 export async function readServerMetrics(server: {
   readonly url: string;
   readonly ca: string;
@@ -37,7 +35,7 @@ export async function readServerMetrics(server: {
     const { requests, bytes, read } = counts.get(resource) ?? nothing;
     if (name === "apiserver_request_total")
       counts.set(resource, { requests: requests + Number(value), bytes, read });
-    // What a watch sent is in both, in one as it goes, in the other when it has ended.
+    // Both metrics include a watch's bytes: the event sizes while it runs, and the response sizes when it ends.
     const answered = name === "apiserver_response_sizes_sum" && of("verb") !== "WATCH";
     if (answered || name === "apiserver_watch_events_sizes_sum")
       counts.set(resource, {

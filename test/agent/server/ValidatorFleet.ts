@@ -6,9 +6,9 @@ import { objects } from "../discover/objects.ts";
 
 const { node, slice, endpoint } = objects;
 
-/** StellarNodes with their slices on a real API server, as operator and kube-controller-manager leave them. */
+/** StellarNodes and their slices on a real API server, as the operator and kube-controller-manager write them. */
 export class ValidatorFleet {
-  /** Where no endpoint names a pod, every agent stands for election, as in a fleet of up to seven. */
+  /** If no endpoint names a pod, every agent stands for election, as in a fleet of up to seven. */
   namesPods = true;
   readonly #api: KubeApi;
   readonly #namespace: string;
@@ -18,7 +18,7 @@ export class ValidatorFleet {
     this.#namespace = namespace;
   }
 
-  /** Validators v0 to v(COUNT-1); those before `from` are there already. */
+  /** Creates validators v0 to v(COUNT-1), skipping the first `from`, which already exist. */
   async create(count: number, from = 0): Promise<void> {
     const shape = { namespace: this.#namespace };
     const indices = Readable.from(Array.from({ length: count - from }, (_, index) => from + index));
@@ -39,7 +39,7 @@ export class ValidatorFleet {
     return pods.toSorted((a, b) => (rank(a) < rank(b) ? -1 : 1));
   }
 
-  /** The pod of one validator has another address from now on. */
+  /** Gives one validator's pod a new address. */
   async move(index: number, generation: number): Promise<string> {
     const reference = {
       apiVersion: "discovery.k8s.io/v1",

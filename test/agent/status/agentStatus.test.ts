@@ -9,7 +9,7 @@ interface Schema {
   readonly items?: Schema;
 }
 
-/** Fields of an answer that its schema does not know; a map without `properties` may have any. */
+/** The response fields that the schema does not define. A map without `properties` allows any field. */
 function findUnknown(value: unknown, { items, properties }: Schema, path = ""): readonly string[] {
   if (Array.isArray(value)) return value.flatMap((item) => findUnknown(item, items ?? {}, `${path}[]`));
   if (typeof value !== "object" || value === null || !properties) return [];

@@ -22,7 +22,7 @@ const mebibyte = 2 ** 20;
 
 const { memory, ...image } = await readLimits("agent");
 
-/** Nearly all that Node takes of headers by default. */
+/** Just under Node's default header size limit. */
 const filler = `x-filler: ${"x".repeat(15_000)}`;
 
 describe(`the agent's process in ${memory / mebibyte} MiB`, { timeout: 120_000 }, () => {
@@ -32,7 +32,7 @@ describe(`the agent's process in ${memory / mebibyte} MiB`, { timeout: 120_000 }
   let agent: ManagedProcess;
   let port: number;
 
-  /** As the kubelet asks, from an address of its own. */
+  /** Probes from a separate address, as the kubelet does. */
   function probe(from = 9): Promise<number | string> {
     return new Promise((resolve) => {
       const call = {

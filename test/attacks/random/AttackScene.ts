@@ -20,7 +20,7 @@ import { type Aims, specialAddresses } from "./drawAttack.ts";
 export interface AttackSceneOptions {
   readonly control: ControlPlane;
   readonly seed: number;
-  /** Milliseconds between two requests of one attacker, at least and at most. */
+  /** Minimum and maximum delay between an attacker's requests, in milliseconds. */
   readonly pause: readonly [number, number];
   /** Seconds for which an attacker takes the Lease. */
   readonly longestLease: number;
@@ -28,13 +28,13 @@ export interface AttackSceneOptions {
 
 const honest = 4;
 
-/** What a tenant in the enabled namespace may claim, and one in a namespace that is not. */
+/** Address prefixes for the tenant in the enabled namespace, and for the tenant in a namespace that is not enabled. */
 const [claimable, forbidden] = ["10.66.0.", "10.77.0."];
 
 /**
  * A fleet of honest validators with the chart on a real API server, and five attackers: a tenant in an enabled
- * namespace who may write pods, StellarNodes and even EndpointSlices, one in a namespace that is not enabled, the
- * bearer of a token that names no pod, and two taken-over validator pods.
+ * namespace who may write pods, StellarNodes and even EndpointSlices, a tenant in a namespace that is not enabled, the
+ * bearer of a token that is not bound to a pod, and two compromised validator pods.
  */
 export class AttackScene {
   readonly attackers: readonly Attacker[];
@@ -86,12 +86,12 @@ export class AttackScene {
     return new AttackScene({ cluster, tenants, network, cores, agents, fleet, attackers });
   }
 
-  /** What is wrong while no attack is under way; empty when all is well. */
+  /** Returns the remaining problems, if any. Call it while no attack is in progress. */
   async losses(): Promise<readonly string[]> {
     return [...(await this.#leadership()), ...(await this.#lists()), ...this.#connections()];
   }
 
-  /** Addresses that a Core was told to dial and never should have been. */
+  /** Addresses that an agent wrongly asked its Core to dial. */
   wrongDials(): readonly string[] {
     const own = new Set(this.#cores.map(({ model }) => model.options.address));
     return this.#cores.flatMap(({ model }) =>
@@ -175,7 +175,7 @@ export class AttackScene {
     ];
   }
 
-  /** All honest Cores hang together, by connections among themselves. */
+  /** Checks that all honest Cores reach each other through honest Cores only. */
   #connections(): readonly string[] {
     const models = this.#cores.map(({ model }) => model);
     const [first] = models;
@@ -187,7 +187,7 @@ export class AttackScene {
   }
 }
 
-/** Made by the tenant where the copy should be: it is left alone, and its people are told. */
+/** True if the tenant created this object in the copy's place. The provisioner reports it and leaves it alone. */
 function isPlanted(copy: KubeObject | undefined): boolean {
   const { annotations: stated, labels: own } = copy?.metadata ?? {};
   return copy !== undefined && !own?.[labels.provisionedFor] && !stated?.[annotations.hash];
@@ -246,7 +246,7 @@ async function openAttackers(
     ],
     longestLease,
   });
-  // Sound ones first: what is drawn seldom is.
+  // Create valid objects first, because random objects are rarely valid.
   for (const [own, prefix] of [
     [tenants, claimable],
     [closed, forbidden],

@@ -13,17 +13,17 @@ import { type Aims, type Attack, attackedObject, drawAttack } from "./drawAttack
 export interface AttackerOptions {
   readonly name: string;
   readonly api: HttpKubeApi;
-  /** Reads what is stored, so that a request is refused for what it does and not for what it does not know. */
+  /** Reads stored objects, so that requests don't fail merely because the attacker lacks the current state. */
   readonly reader: HttpKubeApi;
   readonly random: SeededRandom;
   readonly aims: Aims;
-  /** NAMESPACE/POD/UID of the taken-over pod; undefined where the attacker is none. */
+  /** NAMESPACE/POD/UID of the compromised pod; undefined if the attacker is not a pod. */
   readonly identity?: string;
-  /** Milliseconds between two requests, at least and at most. */
+  /** Minimum and maximum delay between requests, in milliseconds. */
   readonly pause: readonly [number, number];
 }
 
-/** What the server made of requests of one kind. */
+/** Outcome counts for one kind of request. */
 export interface Tally {
   accepted: number;
   refused: number;
@@ -33,10 +33,10 @@ function leasesOf({ peers: namespace }: Aims): ObjectReference {
   return { apiVersion: "coordination.k8s.io/v1", kind: "Lease", namespace, name: "stellar-peers" };
 }
 
-/** Sends requests of no particular sense, one after the other, and now and then one that has some. */
+/** Sends a series of random requests, and occasionally a targeted attack. */
 export class Attacker {
   readonly tally = new Map<string, Tally>();
-  /** Answers that say neither yes nor why not. */
+  /** Failures that give no clear reason. */
   readonly unreadable: string[] = [];
   readonly #options: AttackerOptions;
 
@@ -57,7 +57,7 @@ export class Attacker {
     }
   }
 
-  /** Hands the Lease back if it is the attacker's: honest agents need not wait until it runs out. */
+  /** Releases the Lease if the attacker holds it, so that honest agents need not wait for it to expire. */
   async retire(): Promise<void> {
     const { aims, api, identity } = this.#options;
     const stored = await this.#stored<Lease>(leasesOf(aims));
@@ -68,7 +68,7 @@ export class Attacker {
 
   async #send(attack: Attack): Promise<void> {
     const stored = await this.#stored<KubeObject>(attack.reference);
-    // Most of what may be done to an object needs one.
+    // Most verbs need an existing object.
     const verb = stored ? attack.verb : "create";
     await this.#count(`${verb} ${attack.reference.kind}`, () => this.#perform({ ...attack, verb }, stored));
   }
@@ -100,7 +100,7 @@ export class Attacker {
     return api.patch(reference, { type: "json", body: operations }, call);
   }
 
-  /** Takes the Lease by the rules, and publishes a list that holds a stranger alone. */
+  /** Acquires the Lease by the rules, and publishes a list that contains only a bogus peer. */
   async #usurp(identity: string): Promise<void> {
     const { aims, api } = this.#options;
     const { longestLease, peers: namespace } = aims;
@@ -144,7 +144,7 @@ export class Attacker {
       tally.accepted += 1;
     } catch (error) {
       tally.refused += 1;
-      // The server itself answers an apply with a field of a wrong type by 500 (seen on 1.37).
+      // The server itself returns 500 for an apply with a field of the wrong type (seen on 1.37).
       const isReadable =
         error instanceof ApiError &&
         ((error.status >= 400 && error.status < 500 && error.message !== "") ||

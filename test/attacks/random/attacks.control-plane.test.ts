@@ -9,10 +9,10 @@ import { AttackScene } from "./AttackScene.ts";
 const seconds = Number(process.env["ATTACK_SECONDS"] ?? 6);
 const seed = Number(process.env["ATTACK_SEED"] ?? 1);
 const isLong = seconds > 60;
-/** Milliseconds after the last request within which all must be well: a Lease of the attackers' runs out first. */
+/** Milliseconds to recover after the last request. An attacker's Lease must expire first. */
 const patience = isLong ? 150_000 : 60_000;
 
-// Alone, since agents see the validators of all enabled namespaces.
+// Runs alone, because agents see the validators of all enabled namespaces.
 const control = await useControlPlane(import.meta.url, { alone: true });
 
 function sum(tallies: Iterable<Tally>): readonly [accepted: number, refused: number] {
@@ -63,7 +63,7 @@ describe("a fleet under random attacks", { skip: control.skip, timeout: seconds 
       const led = leads ? `; took the Lease ${leads.accepted} times` : "";
       console.log(`${name}: ${accepted} accepted, ${refused} refused${led}`);
     }
-    // Else an agent waits for 15 s, as after a leader's crash.
+    // Otherwise agents wait 15 s, as they do after a leader crashes.
     if (!isLong) for (const attacker of scene.attackers) await attacker.retire();
     const began = performance.now();
     await well("all is well again");

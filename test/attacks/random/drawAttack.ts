@@ -3,26 +3,26 @@ import type { ObjectReference } from "../../../lib/kube/KubeApi.ts";
 import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
 import type { SeededRandom } from "../../simulation/SeededRandom.ts";
 
-/** What attackers aim at, and what they know. */
+/** An attacker's targets and knowledge. */
 export interface Aims {
-  /** Where list and Lease are. */
+  /** The namespace of the list and the Lease. */
   readonly peers: string;
   readonly fullname: string;
-  /** Of the attacker. */
+  /** The attacker's namespace. */
   readonly own: string;
-  /** Of honest validators, and others. */
+  /** Other namespaces, including the honest validators'. */
   readonly foreign: readonly string[];
   /** Identities that may be written as holder. */
   readonly holders: readonly string[];
   /** Addresses that the attacker may claim to be a validator's. */
   readonly addresses: readonly string[];
-  /** How often list, Leases and the rights are aimed at, rather than what is in namespaces: 0 to 1. */
+  /** Probability (0 to 1) of targeting the list, Leases and permissions instead of objects in namespaces. */
   readonly ambition: number;
-  /** Seconds for which an attacker takes the Lease at most. */
+  /** The longest Lease duration that an attacker sets, in seconds. */
   readonly longestLease: number;
 }
 
-/** One request: an object, and what is done to it. */
+/** One request: a verb and an object. */
 export interface Attack {
   readonly verb: "create" | "update" | "merge" | "strategic" | "json" | "apply" | "delete";
   readonly reference: ObjectReference;
@@ -235,7 +235,7 @@ const shared = [list, list, list, lease, lease, lease, namespace, binding] as co
 
 const local = [copy, node, node, slice, slice] as const;
 
-/** A request of no particular sense, drawn from all that a tenant or an agent may send. */
+/** Draws a random request from everything that a tenant or an agent can send. */
 export function drawAttack(random: SeededRandom, aims: Aims): Attack {
   const draw = random.pick<Draw>(random.chance(aims.ambition) ? shared : local);
   const { reference, fields } = draw(random, aims);
@@ -245,7 +245,7 @@ export function drawAttack(random: SeededRandom, aims: Aims): Attack {
   return { verb: isLease ? "update" : random.pick(verbs), reference, fields: { ...fields, metadata } };
 }
 
-/** The attack's object as a whole, on top of what is stored. */
+/** Returns the full object: the attack's fields merged over the stored object. */
 export function attackedObject({ reference, fields }: Attack, stored?: KubeObject): KubeObject {
   const { apiVersion, kind, namespace, name } = reference;
   const before = (stored ?? {}) as Fields;

@@ -7,7 +7,7 @@ import { Scrapes } from "../promql/Scrapes.ts";
 export interface AlertRule {
   readonly alert: string;
   readonly expr: string;
-  /** `5m`. */
+  /** A duration, such as `5m`. */
   readonly for: string;
 }
 
@@ -19,15 +19,15 @@ const target = { namespace: "stellar-system", pod: "p-0", instance: "10.0.0.1:1"
 /** A Prometheus in virtual time that scrapes one program and evaluates the chart's rules. */
 export class AlertScene {
   readonly clock = new VirtualClock();
-  /** What is scraped; undefined: nothing answers. */
+  /** The scraped registry; undefined if the target is down. */
   registry: Registry | undefined;
-  /** Further pods, each its own target. */
+  /** Additional pods, each a separate target. */
   others: readonly Registry[] = [];
   /** Runs before each scrape. */
   beforeScrape: () => void = () => undefined;
   readonly #rules: readonly AlertRule[];
   readonly #scrapes = new Scrapes();
-  /** Since when each alert's expression has held for a series. */
+  /** When each alert's expression became true for a series. */
   readonly #since = new Map<string, number>();
   #seconds = 0;
 
@@ -35,7 +35,7 @@ export class AlertScene {
     this.#rules = rules;
   }
 
-  /** Lets time pass; resolves with the names of alerts that fired at its end. */
+  /** Advances the clock and returns the names of the alerts that are then firing. */
   async pass(minutes: number): Promise<readonly string[]> {
     let firing: readonly string[] = [];
     for (let left = minutes * 60; left > 0; left -= interval) {

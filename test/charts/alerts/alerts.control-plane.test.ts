@@ -50,7 +50,7 @@ const log = new RecordedLog();
 
 const installation = "stellar-system";
 
-/** What an agent measures of a Core that is well. */
+/** An agent's measurements of a healthy Core. */
 const healthy = {
   healthy: true,
   source: "picture",
@@ -62,7 +62,7 @@ const healthy = {
 
 const observed = new Map([["a", { [labels.injection]: "enabled" }]]);
 
-/** How the chart has Prometheus scrape agents: a PodMonitor's spec. */
+/** The spec of the chart's PodMonitor for agents. */
 interface AgentScraping {
   readonly sampleLimit: number;
   readonly labelLimit: number;
@@ -101,7 +101,7 @@ describe("each alert of the chart, by the fault that it is for", { skip: control
   const fired = new Set<string>();
   const endings: (() => Promise<unknown>)[] = [];
 
-  /** Runs one loop of ours until the test is over. */
+  /** Runs one of our loops until the test ends. */
   function run(loop: (signal: AbortSignal) => Promise<unknown>): void {
     const stop = new AbortController();
     const running = loop(stop.signal).catch((error: unknown) => error);
@@ -126,7 +126,7 @@ describe("each alert of the chart, by the fault that it is for", { skip: control
     return metrics;
   }
 
-  /** After so many minutes this alert is the only one, besides that nobody scrapes the webhook when it is an agent. */
+  /** Asserts that only this alert fires after `minutes`. Ignores alerts about the program that is not scraped. */
   async function fires(scene: AlertScene, minutes: number, alert: string): Promise<void> {
     const firing = (await scene.pass(minutes)).filter(
       (name) => name === alert || name !== "StellarPeerWebhookAbsent",
@@ -188,7 +188,7 @@ describe("each alert of the chart, by the fault that it is for", { skip: control
     await fires(scene, 6, "StellarPeerNobodyProvisions");
   });
 
-  it("no alert of one installation goes by what another's agents or webhook show", async () => {
+  it("no alert of one installation depends on another installation's metrics", async () => {
     const scene = new AlertScene(rules);
     const other = new AgentMetrics({ version: "1", installation: "elsewhere" });
     other.leading(true);
@@ -518,7 +518,7 @@ describe("a pod that only claims to be an agent", { skip: control.skip }, () => 
   const validator = { namespace: "validators", pod: "v1-0" };
   const tenant = { namespace: "tenant", pod: "t-0" };
 
-  /** This target as the monitor's last relabeling leaves it. */
+  /** The target's labels after the monitor's last relabeling. */
   const relabeled = (target: Labels, relabelings: readonly Relabeling[] = []): Labels =>
     relabel(target, relabelings.slice(-1)) ?? target;
 

@@ -13,7 +13,7 @@ const dashboard = await readDashboard();
 
 const times = [30, 60];
 
-/** An agent and a webhook for which all that the dashboard shows is so. */
+/** Scrapes an agent and a webhook that have every condition the dashboard shows. */
 async function scrapeTroubled(): Promise<Scrapes> {
   const agent = new AgentMetrics({ version: "1" });
   const webhook = new WebhookMetrics("1");
@@ -97,7 +97,7 @@ describe("the dashboard", async () => {
     assert.ok(dashboard.panels.every(({ gridPos: { x, w } }) => x + w <= 24));
   });
 
-  it("is the one of the picture in the guide, panel by panel", async () => {
+  it("matches the picture in the guide, panel by panel", async () => {
     const picture = await readFile("docs/pictures/dashboard.svg", "utf8");
     const named = [...picture.matchAll(/<title>(.*)<\/title>/g)].map(([, title]) => title);
     const panels = dashboard.panels.map(({ title, description }) => escapeXml(`${title}: ${description}`));

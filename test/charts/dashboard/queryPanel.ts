@@ -4,7 +4,7 @@ import { labelKey, type Labels, type Scrapes } from "../promql/Scrapes.ts";
 
 interface Threshold {
   readonly color: string;
-  /** From which value on; null: from below. */
+  /** The lower bound; null if there is none. */
   readonly value: number | null;
 }
 
@@ -23,7 +23,7 @@ interface Panel {
   readonly targets: readonly { readonly expr: string; readonly legendFormat: string }[];
 }
 
-/** Grafana's dashboard, as far as it is drawn here. */
+/** The fields of a Grafana dashboard that are used here. */
 interface Dashboard {
   readonly title: string;
   readonly panels: readonly Panel[];
@@ -34,7 +34,7 @@ const file = new URL(
   import.meta.url,
 );
 
-/** The dashboard that the chart brings. */
+/** Reads the chart's dashboard. */
 export async function readDashboard(): Promise<Dashboard> {
   return JSON.parse(await readFile(file, "utf8")) as Dashboard;
 }
@@ -42,7 +42,7 @@ export async function readDashboard(): Promise<Dashboard> {
 /** One line, or one bar, of a panel. */
 interface PanelSeries {
   readonly legend: string;
-  /** One for each time; undefined where there is none. */
+  /** One value per timestamp; undefined for a gap. */
   readonly values: readonly (number | undefined)[];
 }
 
@@ -51,20 +51,20 @@ function legendOf(format: string, labels: Labels): string {
 }
 
 /**
- * What a panel's queries answer at each of these times, as Grafana asks them.
- * @throws SyntaxError for a query that the evaluator does not know
+ * Evaluates a panel's queries at each of these times, as Grafana does.
+ * @throws SyntaxError for an unsupported query
  */
 export function queryPanel(
   { targets }: Panel,
   scrapes: Scrapes,
   times: readonly number[],
-  /** Seconds that Grafana puts in for `$__rate_interval`: four scrapes. */
+  /** Grafana's value for `$__rate_interval`, in seconds: four scrapes. */
   rateInterval: number,
 ): readonly PanelSeries[] {
   return targets.flatMap(({ expr, legendFormat }) => {
     const query = expr
       .replaceAll("$__rate_interval", `${rateInterval}s`)
-      // As Grafana puts in for All.
+      // Grafana substitutes this for All.
       .replaceAll(/\$(cluster|namespace|network)\b/g, ".*");
     const found = new Map<string, { legend: string; values: (number | undefined)[] }>();
     for (const [index, at] of times.entries())

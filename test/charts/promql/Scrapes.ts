@@ -9,7 +9,7 @@ export interface Sample {
   readonly value: number;
 }
 
-/** The same labels give the same key, in whatever order they stand. */
+/** The same labels give the same key, regardless of order. */
 export function labelKey(labels: Labels): string {
   return JSON.stringify(Object.entries(labels).toSorted(([a], [b]) => (a < b ? -1 : 1)));
 }
@@ -23,7 +23,7 @@ const escapes: Readonly<Record<string, string>> = { "\\n": "\n", '\\"': '"', "\\
 const special: Readonly<Record<string, number>> = { "+Inf": Infinity, "-Inf": -Infinity, Nan: NaN, NaN };
 
 /**
- * Prometheus's text format, as a scrape reads it.
+ * Parses Prometheus's text format.
  * @throws SyntaxError for a line that is neither a comment nor a sample
  */
 function parseExposition(text: string): readonly Sample[] {
@@ -47,7 +47,7 @@ interface Scrape {
   readonly samples: ReadonlyMap<string, readonly Sample[]>;
 }
 
-/** What one series had within a range, oldest first. */
+/** The points of one series within a range, oldest first. */
 export interface Series {
   readonly labels: Labels;
   readonly points: readonly { readonly at: number; readonly value: number }[];
@@ -62,15 +62,13 @@ function withTarget(labels: Labels, target: Labels): Labels {
   return { ...(Object.fromEntries(own) as Labels), ...target };
 }
 
-/**
- * What a Prometheus has scraped, by target. Times in seconds, and each scrape of a target later than the one before.
- */
+/** Scraped samples, by target. Times are in seconds and must increase for each target. */
 export class Scrapes {
   readonly #targets = new Map<string, Scrape[]>();
 
   /**
-   * What one target's `/metrics` says now; undefined: it does not answer, and its series end. The relabelings are those
-   * of its monitor for metrics.
+   * Records one target's `/metrics` response. If `text` is undefined, the target is down and its series end.
+   * `metricRelabelings` come from the target's monitor.
    */
   take(
     at: number,
@@ -97,7 +95,7 @@ export class Scrapes {
     });
   }
 
-  /** Each series of that name within so many seconds up to now, with the points that it has there. */
+  /** Each series with that name, with its points from the last `seconds`. */
   within(at: number, name: string, seconds: number): readonly Series[] {
     const found = new Map<string, { labels: Labels; points: { at: number; value: number }[] }>();
     for (const scrape of [...this.#targets.values()].flat())

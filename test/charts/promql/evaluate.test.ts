@@ -13,7 +13,7 @@ async function scraped(...values: readonly (readonly [string, number])[]): Promi
   return scrapes;
 }
 
-/** One target's scrapes, 30 s apart from 0 on. */
+/** One target's scrapes, 30 s apart, starting at 0. */
 function scrapedEach30s(...texts: readonly string[]): Scrapes {
   const scrapes = new Scrapes();
   for (const [index, text] of texts.entries()) scrapes.take(index * 30, text, { pod: "p" });

@@ -19,10 +19,10 @@ function without(labels: Labels, ignored: readonly string[]): Labels {
 }
 
 /**
- * Series with a number, or with the series of the same labels, one to one: a comparison keeps those of the left for
- * which it holds, arithmetic gives new ones, `or` adds those of the right that the left lacks, `and` and `unless` keep those
- * of the left that the right has or lacks.
- * @throws SyntaxError for another operator
+ * Combines series with a scalar, or one-to-one with series that have the same labels. A comparison filters the left
+ * side, and arithmetic returns new series. `or` adds the right series that the left side lacks. `and` keeps the left
+ * series that have a match, and `unless` those that don't.
+ * @throws SyntaxError for any other operator
  */
 function combine(
   { ignoring, on, operator }: Pick<Extract<Expression, { kind: "binary" }>, "ignoring" | "on" | "operator">,
@@ -59,7 +59,7 @@ interface Point {
   readonly value: number;
 }
 
-/** What a counter grew by from point to point; a fall is a restart from 0. */
+/** A counter's total increase over the points; a decrease is a reset to 0. */
 function grown(points: readonly Point[]): number {
   return points.slice(1).reduce((sum, { value }, index) => {
     const before = points[index]?.value ?? 0;
@@ -68,9 +68,9 @@ function grown(points: readonly Point[]): number {
 }
 
 /**
- * What a counter grew by within a range that ends now, as Prometheus's `increase` has it: from the first point to the
- * last, and as much more as lies between them and the range's ends, but not from below 0, and half a step where the
- * ends are farther than a step. Undefined with fewer than two points.
+ * A counter's increase over a range that ends now, like Prometheus's `increase`. Extrapolates from the first and last
+ * points to the ends of the range, or by half a step if an end is more than a step away, but never below 0. Returns
+ * undefined for fewer than two points.
  */
 function extrapolate(points: readonly Point[], now: number, range: number): number | undefined {
   const [first, last] = [points[0], points.at(-1)];
@@ -86,14 +86,11 @@ function extrapolate(points: readonly Point[], now: number, range: number): numb
 
 interface Bucket {
   readonly upTo: number;
-  /** Of this one and all below. */
+  /** Cumulative: includes all lower buckets. */
   readonly count: number;
 }
 
-/**
- * Within the bucket that has it, as if its values were evenly spread; the last bucket's lower end where that is the
- * one.
- */
+/** Interpolates linearly within the quantile's bucket. For the last bucket, returns its lower bound. */
 function quantileOf(quantile: number, buckets: readonly Bucket[]): number {
   const total = buckets.at(-1)?.count ?? 0;
   if (buckets.length < 2 || buckets.at(-1)?.upTo !== Infinity || total === 0) return NaN;
@@ -136,7 +133,7 @@ const folds: Readonly<Record<string, (values: readonly number[]) => number>> = {
   avg: (values) => values.reduce((sum, value) => sum + value, 0) / values.length,
 };
 
-/** Of one series over a range; undefined where it has too few points to say. */
+/** Range functions for one series. They return undefined if it has too few points. */
 const overTime: Readonly<Record<string, (series: Series, at: number, range: number) => number | undefined>> =
   {
     rate: (series, at, range) => {
@@ -234,8 +231,9 @@ class Evaluation {
 }
 
 /**
- * What a query answers at a time, by Prometheus's rules, for the part of PromQL that the chart's alerts and dashboard
- * use. What it does not know is an error, never an empty answer. @throws SyntaxError for any other form
+ * Evaluates an instant query by Prometheus's rules. Supports the subset of PromQL that the chart's alerts and dashboard
+ * use.
+ * @throws SyntaxError for an unsupported query, which never returns an empty result
  */
 export function evaluate(expression: string, scrapes: Scrapes, at: number): readonly Sample[] {
   const value = new Evaluation(scrapes, at).of(parseExpression(expression));

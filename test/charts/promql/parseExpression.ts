@@ -1,9 +1,9 @@
-/** Which values of a label are asked for. */
+/** Selects values of a label. */
 interface Matcher {
   readonly label: string;
   readonly value: string;
   readonly equal: boolean;
-  /** For `=~` and `!~`: the value is an expression that a label must match as a whole. */
+  /** For `=~` and `!~`: the value is a regular expression that must match the whole label value. */
   readonly pattern: boolean;
 }
 
@@ -11,7 +11,7 @@ export interface Selector {
   readonly kind: "selector";
   readonly name: string;
   readonly matchers: readonly Matcher[];
-  /** Seconds of `[5m]`; undefined for the newest value. */
+  /** A range such as `[5m]`, in seconds; undefined for the newest value. */
   readonly range: number | undefined;
 }
 
@@ -43,7 +43,7 @@ const secondsOf: Readonly<Record<string, number>> = { s: 1, m: 60, h: 3600, d: 8
 
 const aggregates = new Set(["sum", "max", "min", "count", "avg"]);
 
-/** From the loosest to the tightest; all bind to the left. */
+/** Lowest precedence first; all operators are left-associative. */
 const precedence: readonly (readonly string[])[] = [
   ["or"],
   ["and", "unless"],
@@ -161,8 +161,8 @@ class Parser {
 }
 
 /**
- * Reads a query of the part of PromQL that is in {@link Expression}.
- * @throws SyntaxError for what is not in it
+ * Parses a query in the subset of PromQL that {@link Expression} covers.
+ * @throws SyntaxError for any other query
  */
 export function parseExpression(text: string): Expression {
   return new Parser(text).whole();

@@ -38,7 +38,7 @@ export interface AgentStatus {
     readonly peers?: number;
     readonly failures: Readonly<Record<string, string>>;
   };
-  /** Whose peers count. */
+  /** The source of the peers in use. */
   readonly peers: { readonly source?: "picture" | "file" | "last-picture"; readonly hash?: string };
   readonly file: { readonly revision?: string };
   readonly apply: {
@@ -57,7 +57,7 @@ export interface PublishedList {
   readonly addresses: readonly string[];
 }
 
-/** The cluster of KUBECONFIG, by kubectl and helm, as a person would reach it. */
+/** Accesses the cluster in KUBECONFIG through kubectl and helm, as a user would. */
 export class Cluster {
   readonly #url: string;
   readonly #proxy: ChildProcess;
@@ -68,9 +68,9 @@ export class Cluster {
     this.#proxy = proxy;
   }
 
-  /** Opens kubectl's proxy, over which everything is then read. */
+  /** Starts `kubectl proxy`, which serves all later reads. */
   static async open(): Promise<Cluster> {
-    // By way of a shell that ends it when our end of its input is gone, however this process ends.
+    // The shell kills the proxy when its stdin closes, no matter how this process exits.
     const command = `${tool} proxy --port=0 & read -r _; kill $!`;
     const proxy = spawn("sh", ["-c", command], { stdio: ["pipe", "pipe", "inherit"] });
     const port = await new Promise<string>((resolve, reject) => {
@@ -81,7 +81,7 @@ export class Cluster {
     return new Cluster(`http://127.0.0.1:${port}`, proxy);
   }
 
-  /** From then on every call rejects: a run that was interrupted makes nothing more. */
+  /** All later calls reject, so an interrupted run creates nothing more. */
   close(): void {
     this.#closed = true;
     this.#proxy.stdin?.end();
@@ -102,7 +102,7 @@ export class Cluster {
     });
   }
 
-  /** What the API server would make of this pod, its webhooks included. */
+  /** Returns the pod after a server-side dry run, which includes webhooks. */
   async tryPod(pod: object): Promise<Pod> {
     const create = [tool, "create", "--dry-run=server", "-o", "json", "-f", "-"];
     return JSON.parse(await this.#run(create, { stdin: JSON.stringify(pod) })) as Pod;
@@ -128,7 +128,7 @@ export class Cluster {
     return this.get<Pod>(`/api/v1/namespaces/${namespace}/pods/${name}`);
   }
 
-  /** One of the agent's paths, by the API server's proxy. */
+  /** Requests a path from the agent through the API server's proxy. */
   async agent(namespace: string, pod: string, path: string): Promise<string> {
     return this.read(`/api/v1/namespaces/${namespace}/pods/${pod}:11627/proxy${path}`);
   }

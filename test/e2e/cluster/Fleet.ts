@@ -16,18 +16,18 @@ const namespace = clusterNames.validators;
 
 const patience = 90_000;
 
-/** Milliseconds from a change to what follows from it. */
+/** Milliseconds from a change to each of its effects. */
 export interface Spread {
   /** The ConfigMap lists exactly the pods. */
   readonly published: number;
-  /** Each agent sees the same in the API. */
+  /** Each agent sees the same peers in the API. */
   readonly received: number;
   /** Each Core shows all others in `/peers`. */
   readonly connected: number;
   readonly revision: string;
 }
 
-/** The validators of a run and what their agents say. */
+/** A run's validators and their agents' status. */
 export class Fleet {
   readonly #cluster: Cluster;
   readonly #core: ValidatorCore;
@@ -69,8 +69,8 @@ export class Fleet {
   }
 
   /**
-   * Milliseconds until the kubelet has brought the revision to each agent's mounted files. Looks every two seconds
-   * only, so that agents which are to rest do.
+   * Returns the milliseconds until the kubelet has synced the revision to each agent's mounted files. Polls only every
+   * two seconds, so that agents stay idle.
    */
   async files(names: readonly string[], revision: string, since: number): Promise<number> {
     await this.#each(
@@ -87,7 +87,7 @@ export class Fleet {
     return performance.now() - since;
   }
 
-  /** The pod, once another than `uid` has that name and all its containers run. */
+  /** Resolves with the pod that replaces `uid`, once all its containers are ready. */
   async renewed(name: string, uid: string | undefined): Promise<Pod> {
     return eventually(`${name}-0 is there again`, patience, async () => {
       const pod = await this.#cluster.pod(namespace, `${name}-0`);

@@ -13,11 +13,11 @@ function seconds(milliseconds: number | undefined): string {
   return milliseconds === undefined ? "" : `${(milliseconds / 1_000).toFixed(1)} s`;
 }
 
-/** How long the changes of a run took to get everywhere. */
+/** Propagation times of a run's changes. */
 export class Spreads {
   readonly #rows: Row[] = [];
 
-  /** Notes it for the table, and says it. */
+  /** Adds a row to the table and returns a summary. */
   add(change: string, spread: Spread): string {
     this.#rows.push({ change, spread });
     const { published, received, connected, revision } = spread;
@@ -25,7 +25,7 @@ export class Spreads {
     return `revision ${revision}: ${steps}, confirmed connections ${seconds(connected)}`;
   }
 
-  /** When the kubelet had brought the last change to each agent's mounted files. */
+  /** Records when the kubelet had synced the last change to each agent's mounted files. */
   addFiles(milliseconds: number): string {
     const last = this.#rows.at(-1);
     if (last) last.files = milliseconds;
@@ -60,14 +60,14 @@ export class Spreads {
 
 export type Say = (line: string) => void;
 
-/** What the scenarios of one run share. */
+/** State that the scenarios of a run share. */
 export interface Run {
   readonly cluster: Cluster;
   readonly fleet: Fleet;
   readonly report: Report;
   readonly spreads: Spreads;
-  /** Whether agents are looked at while they rest. */
+  /** Whether to measure idle agents. */
   readonly rest: boolean;
-  /** Of the validators. */
+  /** The validators' Core. */
   readonly core: ValidatorCore;
 }

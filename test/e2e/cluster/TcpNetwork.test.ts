@@ -15,7 +15,7 @@ interface Peers {
   };
 }
 
-/** A fake Core with wires of its own, as in a pod of its own. */
+/** A fake Core with its own sockets, as if it ran in a separate pod. */
 class Node {
   readonly core: FakeCore;
   readonly port: number;

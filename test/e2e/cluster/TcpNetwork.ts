@@ -14,7 +14,7 @@ interface ReachReport {
   readonly peers: readonly string[];
 }
 
-/** Milliseconds for which a report counts. Each Core sends one every 2 s. */
+/** Milliseconds for which a report is valid. Each Core sends a report every 2 s. */
 const lifetime = 7_000;
 
 /** The Cores that one Core reaches, according to all reports. A connection counts if both sides report it. */
@@ -85,7 +85,7 @@ interface Greeting {
   readonly port: number;
 }
 
-/** Agents say HELLO as to a real Core. That is no greeting, and leads to no connection. */
+/** Agents send the HELLO of a real Core. That is not a valid greeting here and creates no connection. */
 function readGreeting(line: string): Greeting {
   try {
     return JSON.parse(line) as Greeting;
@@ -100,7 +100,7 @@ interface Link extends FakeConnection {
 
 interface TcpNetworkOptions {
   readonly clock: Clock;
-  /** For peers. */
+  /** The peer port. */
   readonly port: number;
   /** The names of the quorum set's members. */
   readonly members: readonly string[];
@@ -140,7 +140,7 @@ export class TcpNetwork implements CoreNetwork {
     this.#reach = new Reachability(core.options.name);
   }
 
-  /** Accepts peers, on all addresses of the pod unless told otherwise. */
+  /** Accepts peers, by default on all of the pod's addresses. */
   async listen(host = "0.0.0.0"): Promise<Server> {
     const server = createServer((socket) => this.#greet(socket, "inbound"));
     await new Promise<void>((resolve, reject) => {
@@ -178,7 +178,7 @@ export class TcpNetwork implements CoreNetwork {
   }
 
   started(): void {
-    // No peer is known before the first /connect: the file system ended with the last pod.
+    // No peer is known before the first /connect: the file system was deleted with the previous pod.
   }
 
   stopped(): void {
@@ -219,7 +219,7 @@ export class TcpNetwork implements CoreNetwork {
     const lines = createInterface({ input: socket });
     lines.on("error", () => undefined);
     lines.on("line", (line) => {
-      // What a refused socket had sent already still arrives.
+      // Data that a rejected socket already sent still arrives.
       if (socket.destroyed) return;
       if (greeted) this.#hear(JSON.parse(line) as ReachReport);
       else this.#welcome(own, socket, direction, line);
@@ -252,7 +252,7 @@ export class TcpNetwork implements CoreNetwork {
     });
   }
 
-  /** Sends this Core's peers to all. */
+  /** Broadcasts this Core's list of peers. */
   #report(): void {
     if (!this.#own) return;
     const peers = [...this.#links].map(({ other }) => other.options.name);

@@ -8,18 +8,16 @@ import {
 /** The Core of a run's validators. */
 export interface ValidatorCore {
   readonly image: string;
-  /**
-   * Of a real one: the text of its configuration, by the validator's name. Absent for the fake one, which needs none.
-   */
+  /** Returns a real Core's configuration for the named validator. Absent for the fake Core, which needs none. */
   readonly configuration?: (name: string) => string;
 }
 
-/** The run's first three, which are there all the time: two of them must agree. */
+/** The first three validators, which exist throughout the run. Two of them must agree. */
 export const quorum = ["alpha", "beta", "gamma"];
 
 /**
- * A real Core of this image for each validator, in one private network that bears the test network's passphrase, since
- * that is what the run's StellarNodes say; else the fake one.
+ * Returns a real Core if `realImage` is set, otherwise the fake Core. Real Cores form one private network with the test
+ * network's passphrase, because the run's StellarNodes name that network.
  */
 export function chooseCore(fakeImage: string, realImage: string | undefined): ValidatorCore {
   if (realImage === undefined) return { image: fakeImage };

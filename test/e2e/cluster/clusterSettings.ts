@@ -1,29 +1,29 @@
-/** Names of what a run makes; all of it carries the label, by which the next run finds what this one left. */
+/** Names of the objects that a run creates. All carry the label, so that the next run can find leftovers. */
 export const clusterNames = {
   label: "peer-discovery-e2e",
   release: "peer-discovery-e2e",
-  /** Of webhook, list and Lease. */
+  /** The namespace of the webhook, the list and the Lease. */
   system: "peer-discovery-e2e",
   validators: "peer-discovery-e2e-validators",
-  /** Of a validator whose NetworkPolicy keeps its agent from the API server. */
+  /** The namespace of a validator whose NetworkPolicy blocks access to the API server. */
   cut: "peer-discovery-e2e-cut",
   registry: "localhost",
   tag: "e2e",
-  /** Of the agent's image after an upgrade. */
+  /** The agent's image tag after an upgrade. */
   nextTag: "e2e-next",
 } as const;
 
-/** What a run is told by its environment. */
+/** A run's settings, from environment variables. */
 export interface ClusterSettings {
   /** Loads one image, whose name is appended, into the cluster's nodes. */
   readonly load: readonly string[];
   /** Builds an image; `-f FILE -t NAME FOLDER` is appended. */
   readonly build: readonly string[];
-  /** Of the validators, in the place of the fake Core. */
+  /** The image that validators run instead of the fake Core. */
   readonly coreImage: string | undefined;
 }
 
-/** The settings, or what is wrong with the environment, as a sentence. */
+/** Returns the settings or an error message. */
 export function readClusterSettings(environment: NodeJS.ProcessEnv): ClusterSettings | string {
   const { KUBECONFIG, E2E_LOAD, E2E_BUILD, E2E_CORE_IMAGE } = environment;
   if (!KUBECONFIG) return "KUBECONFIG is not set: this changes a cluster, so it takes none by default";

@@ -1,14 +1,14 @@
 import type { Cluster } from "./Cluster.ts";
 
-/** What a container's cgroup counts. */
+/** A container's cgroup counters. */
 interface ContainerUse {
   /** Bytes: memory.current, or memory.usage_in_bytes of cgroup v1. */
   readonly usage: number;
   /** Bytes of `usage` that no file backs. */
   readonly anonymous: number;
-  /** Processor time since the container's start, in seconds. */
+  /** CPU time since the container started, in seconds. */
   readonly cpu: number;
-  /** When the processor time was read, in milliseconds since 1970. */
+  /** When the CPU time was read, in milliseconds since 1970. */
   readonly at: number;
 }
 
@@ -24,8 +24,8 @@ interface Summary {
 }
 
 /**
- * What each pod's container of this name uses, by pod, as the kubelets' Summary API has it: nothing has to run in the
- * container for that. Pods whose kubelet has not looked yet are left out.
+ * Returns the named container's resource usage, by pod. Uses the kubelet Summary API, so nothing has to run in the
+ * container. Omits pods that the kubelet has not sampled yet.
  */
 export async function readContainerUse(
   cluster: Cluster,
@@ -60,7 +60,7 @@ function range(values: readonly number[], digits: number): string {
   return `${least.toFixed(digits)} to ${most.toFixed(digits)}`;
 }
 
-/** What containers used between two looks, for a person; undefined when they were not seen twice. */
+/** Describes the containers' usage between two samples; undefined if no container was sampled twice. */
 export function describeRest(before: Uses, after: Uses): string | undefined {
   const both = [...after].flatMap(([pod, now]) => {
     const earlier = before.get(pod);

@@ -1,6 +1,6 @@
 /**
- * A fake Core as a container's program: admin HTTP on 127.0.0.1:11626, peers on 11625, as Core's defaults are. QUORUM
- * names the pods of the quorum set, more than half of which must agree.
+ * The container entry point of a fake Core. It uses Core's defaults: admin HTTP on 127.0.0.1:11626, peers on 11625.
+ * QUORUM names the pods of the quorum set, more than half of which must agree.
  */
 import { hostname } from "node:os";
 import { systemClock } from "../../../lib/runtime/Clock.ts";

@@ -7,15 +7,15 @@ import { validatorPodSpec } from "./validatorObjects.ts";
 const chart = fileURLToPath(new URL("../../../charts/stellar-peer-discovery", import.meta.url));
 
 export interface ReleaseOptions {
-  /** Of the agent's image. */
+  /** The agent's image tag. */
   readonly agentTag?: string;
   /** Whether the provisioner lets agents reach the API server. */
   readonly networkPolicy?: boolean;
 }
 
 /**
- * Installs or upgrades the release for namespaces of the run alone, and waits until pods get what it says: a Service
- * reaches a ready webhook a second later only, and replicas that were replaced answer by connections that stand.
+ * Installs or upgrades the release for the run's namespaces only, and waits until new pods get its settings. A Service
+ * needs a second to reach a ready webhook, and replaced replicas still respond on open connections.
  */
 export async function installChart(
   cluster: Cluster,

@@ -60,7 +60,7 @@ async function play({ cluster, settings, report, rest }: Play): Promise<boolean>
   return report.summarize();
 }
 
-/** Opens its own connection: an interruption at a terminal ends that of the run. */
+/** Opens its own connection, because Ctrl-C in a terminal closes the run's connection. */
 async function clear(): Promise<void> {
   const cluster = await Cluster.open();
   try {
@@ -70,7 +70,7 @@ async function clear(): Promise<void> {
   }
 }
 
-/** What is wrong with the arguments, as a sentence; empty when help is asked for. */
+/** Returns the options or an error message. The message is empty for `--help`. */
 function readOptions(): { readonly rest: boolean } | string {
   const options = { "no-rest": { type: "boolean" }, help: { type: "boolean" } } as const;
   try {

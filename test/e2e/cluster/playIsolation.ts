@@ -16,14 +16,14 @@ const pod = `${name}-0`;
 
 const restFor = 120_000;
 
-/** True while this agent's own look at the API is not older than a poll. */
+/** True while the agent's picture is no older than one poll interval. */
 function seesTheApi({ discovery }: AgentStatus): boolean {
   return (discovery.ageSeconds ?? Infinity) < 30 && Object.keys(discovery.failures).length === 0;
 }
 
 /**
- * A validator whose agent a NetworkPolicy keeps from the API server, beside `six` that are connected: it works from its
- * mounted file alone. The same step measures how long the kubelet takes and what agents use at rest.
+ * Adds a validator to `six` connected validators. A NetworkPolicy blocks its agent from the API server, so it uses only
+ * its mounted file. This step also measures the kubelet's delay and the resource usage of idle agents.
  */
 export async function playIsolation(run: Run, six: readonly string[]): Promise<void> {
   let enforced = false;
@@ -49,7 +49,7 @@ export async function playIsolation(run: Run, six: readonly string[]): Promise<v
   });
 }
 
-/** The list with the validator that came, and when its coming began. */
+/** The list that includes the new validator, and when its creation began. */
 interface Arrival {
   readonly revision: string;
   readonly hash: string;
@@ -87,18 +87,18 @@ async function arrive({ cluster, core, spreads }: Run, six: readonly string[], s
   return { revision, hash, since };
 }
 
-/** Whether the cluster enforces the policy; where it does, the agent must say that it is cut off. */
+/** True if the cluster enforces the policy. In that case, the agent must report that it is cut off. */
 async function isCutOff({ cluster }: Run, say: Say): Promise<boolean> {
   const says = async (): Promise<string | undefined> => {
     const { discovery } = await cluster.status(namespace, pod);
-    // Its rights may arrive after it has started; a refusal shows that it reached the server.
+    // The agent may get its permissions after it starts. A denial shows that it reached the server.
     return Object.values(discovery.failures).find((failure) => !failure.includes("forbidden"));
   };
   const look = async (): Promise<string | boolean | undefined> =>
     (await says()) ?? seesTheApi(await cluster.status(namespace, pod));
   let found = await eventually("it sees the API server, or says that it does not", 60_000, look);
   if (found === true) {
-    // It may have been quicker than the policy: a connection that stands is often left alone.
+    // The agent may have connected before the policy took effect. Established connections often survive.
     const inAgent = ["exec", pod, "-n", namespace, "-c", "peer-agent", "--"];
     await cluster.kubectl(...inAgent, "node", "-e", "process.kill(1)");
     await eventually("its agent was restarted", 60_000, async () => {

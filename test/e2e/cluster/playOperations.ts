@@ -11,7 +11,7 @@ const { system, validators: namespace, release, nextTag } = clusterNames;
 const five = ["alpha", "beta", "gamma", "delta", "epsilon"];
 const cli = fileURLToPath(new URL("../../../dist/cli.js", import.meta.url));
 
-/** What people do with a cluster: restarts, upgrades gone wrong, Jobs, looking, uninstallation. */
+/** Routine operations: restarts, failed upgrades, Jobs, inspection and uninstallation. */
 export async function playOperations(run: Run): Promise<void> {
   await restart(run);
   await upgrade(run);
@@ -42,7 +42,7 @@ interface Told {
   readonly regarding?: { readonly name?: string };
 }
 
-/** What the command line says of pods whose agent is not what pods made now get, once it counts so many. */
+/** Waits until the CLI reports `count` outdated agents, and returns its message. */
 async function outdated(count: number): Promise<string> {
   return eventually(`status counts ${count} old agents`, 30_000, async () => {
     const text = await runCommand([process.execPath, cli, "status", "-n", namespace, "-o", "json"]);
@@ -115,7 +115,7 @@ async function runJob({ cluster, report, core }: Run): Promise<void> {
     const metadata = { namespace, name: "job", labels: { [clusterNames.label]: "true" } };
     const labels = { "peer-discovery.stellar.org/injection": "enabled" };
     const { containers, ...rest } = validatorPodSpec("job", { image: core.image });
-    // What ends by itself, in the place of a Core that does not.
+    // Core never exits, so run a command that does.
     const command = core.configuration ? ["sleep", "5"] : ["node", "-e", "setTimeout(() => {}, 5000)"];
     const spec = {
       ...rest,
@@ -142,12 +142,12 @@ async function look({ cluster, report }: Run): Promise<void> {
     say(`${log.trim().split("\n").length} lines of log, /healthz, /readyz and /metrics answer`);
     const explained = await runCommand([process.execPath, cli, "explain", "alpha-0", "-n", namespace]);
     say(`explain: ${explained.trim().split("\n")[0] ?? ""}`);
-    // It ends with 1 where it finds a problem, such as an agent that sees more than the list has yet.
+    // The command exits with 1 if it finds a problem, such as an agent that sees peers that are not listed yet.
     const status = await eventually("status finds no problem", 30_000, () =>
       runCommand([process.execPath, cli, "status", "-n", namespace]),
     );
     say(`status: ${status.trim().split("\n")[0] ?? ""}`);
-    // The image may have no shell, which would find Node.
+    // The image may have no shell to locate Node.
     const program = ["node", "/usr/local/bin/stellar-peers", "version"];
     const deployment = (await cluster.kubectl("get", "deployment", "-n", system, "-o", "name")).trim();
     const inside = await cluster.kubectl("exec", deployment, "-n", system, "--", ...program);
@@ -168,7 +168,7 @@ async function uninstall({ cluster, report }: Run): Promise<void> {
     await eventually("the webhook is gone", 60_000, async () => (await cluster.pods(system)).length === 0);
     assert.deepEqual(await story(), before);
     for (const name of five)
-      // A Core that is not in sync for a moment is not asked for its peers.
+      // The agent does not query a Core's peers while that Core is briefly out of sync.
       await eventually(`${name} is connected to all others`, 30_000, async () => {
         const { apply } = await cluster.status(namespace, `${name}-0`);
         const connected = apply.peers.filter(({ state }) => state === "connected").length;

@@ -27,7 +27,7 @@ async function bundleCore(): Promise<void> {
   });
 }
 
-/** Builds the images and loads them into the cluster; resolves with that of the fake Core. */
+/** Builds the images and loads them into the cluster. Resolves with the fake Core's image name. */
 export async function buildImages(settings: ClusterSettings): Promise<string> {
   await bundleCore();
   const images = [
@@ -44,7 +44,7 @@ export async function buildImages(settings: ClusterSettings): Promise<string> {
   return imageName("fake-core");
 }
 
-/** A namespace of the run. Pods in an injected one must pass Pod Security `restricted`. */
+/** A namespace for the run. If injection is enabled, its pods must pass Pod Security `restricted`. */
 function namespaceObject(name: string, injected: boolean): object {
   const restricted = {
     [labels.injection]: "enabled",
@@ -78,7 +78,7 @@ async function refuseInstalled(cluster: Cluster): Promise<void> {
   if (ours) throw new Error(`the cluster has an installation already, ${ours.metadata.name}`);
 }
 
-/** Makes namespaces, and the StellarNode resource where no operator brought it. */
+/** Creates the namespaces, and the StellarNode CRD unless an operator has installed it. */
 export async function prepareRun(cluster: Cluster): Promise<void> {
   await refuseInstalled(cluster);
   const path = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
@@ -100,7 +100,7 @@ export async function prepareRun(cluster: Cluster): Promise<void> {
 
 const { label, release, system } = clusterNames;
 
-/** Removes what a run made, this one or an earlier one that was interrupted; resolves with what it found. */
+/** Deletes the objects of this run or an interrupted earlier run. Resolves with the namespaces that it found. */
 export async function removeRun(cluster: Cluster): Promise<readonly string[]> {
   const uninstall = ["uninstall", release, "-n", system, "--ignore-not-found", "--wait", "--timeout=60s"];
   await cluster.helm(...uninstall);
@@ -113,7 +113,7 @@ export async function removeRun(cluster: Cluster): Promise<readonly string[]> {
     "--ignore-not-found",
     "--timeout=100s",
   );
-  // The provisioner's, which are the cluster's and not the release's.
+  // The provisioner creates these cluster-scoped bindings. They are not part of the release.
   const bindings = ["-l", `${labels.provisionedFor}=${system}`, "--ignore-not-found"];
   await cluster.kubectl("delete", "clusterrolebindings", ...bindings);
   const definitions = ["delete", "customresourcedefinitions", "-l", `${label}=true`, "--ignore-not-found"];

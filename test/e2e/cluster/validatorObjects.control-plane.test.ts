@@ -31,7 +31,7 @@ describe("a validator of the run on a cluster", { skip: plane.skip }, () => {
         "pod-security.kubernetes.io/enforce": "restricted",
       });
       const { volumes = [], ...spec } = validatorPodSpec("alpha", core);
-      // As the StatefulSet controller adds it for the claim.
+      // The StatefulSet controller would add this volume for the claim.
       const data = { name: "data", persistentVolumeClaim: { claimName: "data-alpha-0" } };
       const pod = {
         apiVersion: "v1",

@@ -41,11 +41,11 @@ function operatorLabels(name: string): Readonly<Record<string, string>> {
   };
 }
 
-/** What a real Core needs beside its image: its configuration, and a volume that outlives its pod. */
+/** Besides its image, a real Core needs a configuration and a volume that outlives its pod. */
 const realCore = {
   container: {
     workingDir: "/data",
-    // An existing database must stay.
+    // Keep an existing database.
     command: [
       "sh",
       "-c",
@@ -63,7 +63,7 @@ const realCore = {
   },
 };
 
-/** A validator's pod, as the operator writes it, with what the fake Core wants to know. */
+/** A validator's pod as the operator creates it, plus the fake Core's settings. */
 export function validatorPodSpec(name: string, core: ValidatorCore): PodSpec {
   const real = core.configuration !== undefined;
   return {
@@ -102,7 +102,7 @@ function networkPolicySpec(name: string): object {
   };
 }
 
-/** What stands on the cluster for one validator: its StellarNode, and what the operator makes of it. */
+/** A validator's StellarNode, and the objects that the operator creates from it. */
 export function validatorObjects({ namespace, name, core, suspended }: ValidatorOptions): readonly object[] {
   const labels = operatorLabels(name);
   const metadata = { namespace, name, labels };

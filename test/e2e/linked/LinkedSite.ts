@@ -55,7 +55,7 @@ export class LinkedSite extends LinkedStage {
     return printed;
   }
 
-  /** As kube-controller-manager does. */
+  /** Fills in the Secret's token, as kube-controller-manager does. */
   async #fillToken(name: string): Promise<void> {
     const { namespace } = names;
     const secret = { apiVersion: "v1", kind: "Secret", namespace, name };

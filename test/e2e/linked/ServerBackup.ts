@@ -5,7 +5,7 @@ import { eventually, patience } from "../../lib/runtime/eventually.ts";
 
 const both = ["etcd", "kube-apiserver"];
 
-/** A copy of etcd's files, as they are restored after a disaster: the API server forgets, and its revisions go back. */
+/** A backup of etcd's files. After a restore, the API server has lost later writes and its revisions go back. */
 export class ServerBackup {
   readonly #control: StartedControlPlane;
 

@@ -6,13 +6,13 @@ import { freePort } from "../../lab/stage/freePort.ts";
 import { StagedFakeCore, type StageCores } from "../../lab/stage/StageCore.ts";
 import { TcpNetwork } from "../cluster/TcpNetwork.ts";
 
-/** An IPv4 address of this machine that an endpoint may have, which none on the loopback interface is. */
+/** Returns a non-loopback IPv4 address of this machine, because endpoints can't have loopback addresses. */
 export function findOwnAddress(): string | undefined {
   const all = Object.values(networkInterfaces()).flatMap((addresses) => addresses ?? []);
   return all.find(({ family, internal }) => family === "IPv4" && !internal)?.address;
 }
 
-/** Fake Cores that connect over TCP, each on a port of one address. The first of each cluster make up the quorum. */
+/** Fake Cores that connect over TCP, on different ports of one address. Each cluster's first Core is in the quorum. */
 export class TcpCores implements StageCores<StagedFakeCore> {
   readonly #host: string;
   readonly #members: readonly string[];

@@ -18,7 +18,7 @@ const [second, third] = await Promise.all([
 ]);
 const address = findOwnAddress();
 
-/** Each has one validator of its name. */
+/** Each cluster has one validator with the cluster's name. */
 const clusters = ["east", "north", "west"];
 
 const skip = second.skip || (address === undefined && "this machine has no address but loopback ones");
@@ -27,7 +27,7 @@ describe("three clusters with a validator each", { skip, timeout: 300_000 }, () 
   const quorum = clusters.map((name) => `${name}-0`);
   const cores = new TcpCores(address ?? "", quorum);
   let directory: string;
-  /** Of the cluster that comes back from a backup. */
+  /** The control plane that is restored from a backup. */
   let first: StartedControlPlane;
   let backup: ServerBackup;
   let east: LinkedSite;
@@ -45,7 +45,7 @@ describe("three clusters with a validator each", { skip, timeout: 300_000 }, () 
     assert.ok(await areConnected(three()));
   };
 
-  /** So much is written that the server that comes back from the backup can't soon be as far as before. */
+  /** Writes enough that the restored server can't quickly reach its previous revision. */
   const makeOld = async (): Promise<void> => {
     const busy = { apiVersion: "v1", kind: "ConfigMap" };
     const place = { namespace: "default", name: "busy" };
@@ -97,14 +97,14 @@ describe("three clusters with a validator each", { skip, timeout: 300_000 }, () 
   });
 
   it("stay connected and listed while a link is cut, and while an API server comes back from an old backup", async () => {
-    // The next test needs that north's API server has forgotten that this account's token was valid.
+    // The next test requires that north's API server no longer caches this account's token as valid.
     const account = { apiVersion: "v1", kind: "ServiceAccount", namespace: "stellar-system" };
     await north.api.delete({ ...account, name: "stellar-peers-reader-west" }, west);
     east.way.cut();
     await backup.restore();
     await keepAll();
     east.way.mend();
-    // It believes the old list after a minute: LinkedClusters.test.ts.
+    // West accepts the old list after a minute. See LinkedClusters.test.ts.
     await eventually("west reads the backup", 2 * patience, async () => {
       return (await west.linkTo("east"))?.detail?.endsWith("older content than before");
     });

@@ -50,7 +50,7 @@ describe("the quorum of the fake network", () => {
     }
   });
 
-  it("can be told, and then two that have each other and nobody else close ledgers", async () => {
+  it("can be set so that two Cores connected only to each other close ledgers", async () => {
     const scene = new NetworkScene({ quorum: 2 });
     const [a, b] = await scene.startPair();
     for (let index = 0; index < 8; index += 1) scene.make();
@@ -65,7 +65,7 @@ describe("the quorum of the fake network", () => {
     assert.deepEqual([a.ledger, b.ledger, a.state], [1, 1, "Joining SCP"]);
   });
 
-  it("counts neither who is no member nor who is on another network", async () => {
+  it("counts neither non-members nor Cores on another network", async () => {
     const scene = new NetworkScene();
     const members = scene.startMany(3);
     const watcher = scene.start({ quorumMember: false });

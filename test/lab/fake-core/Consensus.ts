@@ -42,7 +42,7 @@ export interface ConsensusOptions {
  */
 export class Consensus {
   readonly #options: ConsensusOptions;
-  /** Since when the Core's group closes ledgers. */
+  /** When each Core's group started closing ledgers. */
   readonly #since = new Map<CoreModel, number>();
   #groups: readonly Group[] = [];
   #plan = 0;

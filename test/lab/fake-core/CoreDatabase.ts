@@ -8,14 +8,14 @@ export type PeerType = "inbound" | "outbound";
 interface PeerRecord {
   type: PeerType;
   failures: number;
-  /** Milliseconds of the clock's monotonic(). Core's own tick does not dial the peer before. */
+  /** Milliseconds of the clock's monotonic(). Core's own tick does not dial the peer before this time. */
   nextAttempt: number;
 }
 
 /** REALLY_DEAD_NUM_FAILURES_CUTOFF. */
 const mostFailures = 120;
 
-/** Seconds, and how often they double at most (computeBackoff in PeerManager.cpp). */
+/** The base backoff in seconds, and the maximum number of doublings (computeBackoff in PeerManager.cpp). */
 const backoffUnit = 10;
 
 const mostDoublings = 10;
@@ -86,7 +86,7 @@ class PeerTable {
   }
 }
 
-/** What survives a restart of Core. A pod with a persistent volume keeps it at its new address. */
+/** The state that survives a restart of Core. A pod with a persistent volume keeps it at its new address. */
 export class CoreDatabase {
   readonly peers = new PeerTable();
   /** Keys of banned nodes. */

@@ -5,7 +5,7 @@ import type { CoreNetwork } from "./CoreNetwork.ts";
 import { type CoreTraits, coreTraits, type CoreVersion } from "./CoreVersion.ts";
 import { Tracking } from "./Tracking.ts";
 
-/** What a Core can be made to do wrong, with every command. */
+/** A fault that a test can inject. It affects every command. */
 export type CoreFault =
   | "html"
   | "half-json"
@@ -21,16 +21,16 @@ export type CoreFault =
 export interface CoreModelOptions {
   readonly clock: Clock;
   readonly network: CoreNetwork;
-  /** As `/peers` shows it to others. */
+  /** The name that other Cores show in `/peers`. */
   readonly name: string;
   /** Its public key; by default its name. */
   readonly key?: string;
-  /** `ip:port` for peers; on the FakeNetwork alone, nothing listens there. */
+  /** `ip:port` for peers. It exists only on the FakeNetwork: no socket listens there. */
   readonly address: string;
   readonly passphrase: string;
-  /** `ip:port` that others see when it calls, if it is behind NAT. Nobody answers there. */
+  /** The source `ip:port` of its dials, if it is behind NAT. Nothing responds there. */
   readonly callsFrom?: string;
-  /** The version whose answers it gives; by default the newest recorded one. */
+  /** The version to imitate. Defaults to the newest recorded version. */
   readonly version?: CoreVersion;
   /** TARGET_PEER_CONNECTIONS. */
   readonly outboundSlots?: number;
@@ -44,13 +44,11 @@ export interface CoreModelOptions {
   readonly database?: CoreDatabase;
   /** RUN_STANDALONE: `/peers`, `/connect` and `/droppeer` are unknown. */
   readonly standalone?: boolean;
-  /**
-   * Gives the Core a config-reload, which none has so far: called for it, and returns the peers it then connects to.
-   */
+  /** Adds a config-reload command, which no real Core has yet. Runs on each reload and returns the peers to dial. */
   readonly onConfigReload?: () => readonly string[];
 }
 
-/** What `/info` is made to say in place of what follows from peers and time. */
+/** Overrides `/info` values that otherwise depend on peers and time. */
 export interface CoreScript {
   readonly state?: string;
   /** Seconds. */
@@ -64,7 +62,7 @@ export interface RecordedRequest {
   readonly method: string;
   /** Path and query. */
   readonly target: string;
-  /** What `/info` would have said at that moment. */
+  /** The values that `/info` would have reported at that time. */
   readonly state: string;
   readonly ledger: number;
   readonly ledgerAgeSeconds: number;
@@ -78,10 +76,7 @@ const targetPeerConnections = 8;
 
 const maxAdditionalPeerConnections = 64;
 
-/**
- * A Core without its socket: its answers and its state, which follow from its network and from time. Keeps all
- * requests.
- */
+/** A Core without a socket. Its network and the time determine its state and responses. It records all requests. */
 export class CoreModel {
   readonly options: CoreModelOptions;
   readonly traits: CoreTraits;
@@ -89,7 +84,7 @@ export class CoreModel {
   readonly requests: RecordedRequest[] = [];
   script: CoreScript = {};
   fault: CoreFault | undefined;
-  /** What it knows of the network since its start; undefined while stopped. Only the network may change it. */
+  /** Its view of the network since it started; undefined while stopped. Only the network may change it. */
   tracking: Tracking | undefined;
   /** `ip:port` for peers. Only the network may change it. */
   address: string;
@@ -111,7 +106,7 @@ export class CoreModel {
     return this.options.key ?? this.options.name;
   }
 
-  /** `ip:port` that those see whom it calls. */
+  /** The source `ip:port` that peers see when it dials them. */
   get callerAddress(): string {
     return this.options.callsFrom ?? this.address;
   }
@@ -178,7 +173,7 @@ export class CoreModel {
     this.options.network.settle();
   }
 
-  /** Nothing keeps it from answering `/info` and `/peers` as asked. */
+  /** True if it responds normally to `/info` and `/peers`. */
   get answersPlainly(): boolean {
     const { fault, options, script } = this;
     return fault === undefined && options.standalone !== true && script.state !== "Booting";
@@ -191,7 +186,7 @@ export class CoreModel {
     return answer;
   }
 
-  /** Records a request that was answered without a text. */
+  /** Records a request whose response was not rendered as text. */
   note(method: string, target: string): RecordedRequest {
     const request = this.#request(method, target);
     this.requests.push(request);
@@ -204,7 +199,7 @@ export class CoreModel {
     return { at, method, target, state, ledger, ledgerAgeSeconds, authenticatedPeers, passphrase };
   }
 
-  /** Requests for this command, without their query. */
+  /** The requests for this command, regardless of their query. */
   requestsFor(path: string): readonly RecordedRequest[] {
     return this.requests.filter(({ target }) => target.split("?")[0] === path);
   }

@@ -9,7 +9,7 @@ import { FakeNetwork } from "./FakeNetwork.ts";
 
 const passphrase = "Test SDF Network ; September 2015";
 
-/** A network of fake Cores under one clock, asked over HTTP. */
+/** A network of fake Cores that share a clock and serve HTTP. */
 class Scene {
   readonly clock = new VirtualClock();
   readonly network = new FakeNetwork();
@@ -103,7 +103,7 @@ describe("a fake Core over HTTP", () => {
       answered = true;
       return answer.status;
     });
-    // An answer on another Core takes the same way: had the first not waited, it would be here by then.
+    // Requests to another Core take the same path. If `behind` were not blocked, it would finish before they do.
     const other = await scene.start(2);
     for (let round = 0; round < 5; round += 1) await stateOf(other);
     assert.deepEqual([core.model.requests.length, answered], [1, false]);

@@ -3,9 +3,9 @@ import type { FakeAnswer } from "./answerCommand.ts";
 import { CoreModel, type CoreModelOptions } from "./CoreModel.ts";
 
 export interface FakeCoreOptions extends CoreModelOptions {
-  /** Of the admin HTTP; 127.0.0.1 unless told otherwise. */
+  /** The admin HTTP host. Defaults to 127.0.0.1. */
   readonly httpHost?: string;
-  /** 0, or nothing: any free one, which stays the same from start to start. */
+  /** If 0 or unset, the Core picks a free port and keeps it across restarts. */
   readonly httpPort?: number;
 }
 
@@ -25,8 +25,9 @@ function render(answer: Extract<FakeAnswer, { kind: "answer" }>): string {
 }
 
 /**
- * A fake Core with its admin HTTP: HTTP/1.0, one answer a connection whatever the method, one request at a time, so
- * that a request that hangs holds up all others. While it is stopped nothing listens (ECONNREFUSED).
+ * A fake Core with an admin HTTP server. It uses HTTP/1.0 and sends one response per connection, for any method. It
+ * handles one request at a time, so a hung request blocks all others. While it is stopped, nothing listens
+ * (ECONNREFUSED).
  */
 export class FakeCore {
   readonly model: CoreModel;
@@ -43,7 +44,7 @@ export class FakeCore {
     this.#port = options.httpPort ?? 0;
   }
 
-  /** Of the admin HTTP; valid once it was started. */
+  /** The admin HTTP URL. Valid after the first start. */
   get url(): string {
     return `http://${this.#host}:${this.#port}`;
   }
@@ -64,7 +65,7 @@ export class FakeCore {
     this.#server = server;
   }
 
-  /** As SIGKILL: connections break, and the peers see it at once. */
+  /** Acts like SIGKILL: connections break, and peers notice immediately. */
   async stop(): Promise<void> {
     if (this.model.running) this.model.stop();
     const server = this.#server;
@@ -74,7 +75,7 @@ export class FakeCore {
     if (server) await new Promise((resolve) => server.close(resolve));
   }
 
-  /** Lets go of requests that hang: their connections break, and those that waited behind them are answered. */
+  /** Breaks the connections of hung requests, and responds to the requests queued behind them. */
   resume(): void {
     for (const release of this.#hanging) release();
     this.#hanging.clear();

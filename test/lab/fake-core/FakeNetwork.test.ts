@@ -16,7 +16,7 @@ const { c_connect_life: life } = readRecording("19.0.1").observed as {
   readonly c_connect_life: readonly LifeStep[];
 };
 
-/** Seconds that a real Core took for it. */
+/** Seconds that a real Core took for this step. */
 function recorded(what: string): number {
   const step = life.find((each) => each.what.startsWith(what));
   return step?.s ?? step?.auth_after_s ?? NaN;
@@ -40,7 +40,9 @@ describe("handshakes on the fake network", () => {
     );
   });
 
-  /** The facts' measurements of 27.1: 2 s a try at a dead address, 5 s where a server accepts and is silent. */
+  /**
+   * Measured on 27.1 (see the facts): a dial takes 2 s at a dead address, and 5 s if a server accepts but is silent.
+   */
   it("with nobody stay pending for 2 s, with a silent peer and one of another passphrase for 5 s", async () => {
     const scene = new NetworkScene({ quorum: 2 });
     const a = scene.start();
@@ -62,7 +64,7 @@ describe("handshakes on the fake network", () => {
   });
 
   /**
-   * Peer::recvHello, "already-connected peer"; h_pending_peers shows the moment, start3 that one pair took 3 s more.
+   * Peer::recvHello, "already-connected peer". h_pending_peers shows that moment. In start3, one pair took 3 s longer.
    */
   it("of two that dial each other at once are both refused, and come about on a later tick", async () => {
     const scene = new NetworkScene({ quorum: 2 });

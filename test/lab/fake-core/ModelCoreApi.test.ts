@@ -8,7 +8,7 @@ import { NetworkScene } from "./NetworkScene.ts";
 
 const { signal } = new AbortController();
 
-/** What the agent reads of the text that the Core answers. */
+/** Parses the Core's text response as the agent does. */
 function readText<T>(
   core: CoreModel,
   target: string,
@@ -25,7 +25,7 @@ async function assertSame(core: CoreModel): Promise<void> {
   assert.deepEqual(await api.peers(signal), readText(core, "/peers?fullkeys=true", readPeers));
 }
 
-it("answers as data what the agent reads of the text, all through the life of a network", async () => {
+it("returns the same data that the agent parses from text, throughout a network's life", async () => {
   const scene = new NetworkScene({ quorum: 2 });
   const cores = scene.startMany(4);
   const other = scene.start({ passphrase: "another", version: "19.0.1" });

@@ -11,7 +11,7 @@ import type { CoreInfo } from "../../../lib/contract/AgentStatus.ts";
 import type { CoreModel, RecordedRequest } from "./CoreModel.ts";
 import { quorumSetOf } from "./renderAnswers.ts";
 
-/** What the agent reads of `/info`, without the text between. */
+/** Builds the agent's view of `/info` without rendering and parsing text. */
 function infoOf(core: CoreModel, asked: RecordedRequest): CoreInfo {
   const quorum = readQuorumSet(quorumSetOf(core));
   return {
@@ -27,7 +27,7 @@ function infoOf(core: CoreModel, asked: RecordedRequest): CoreInfo {
   };
 }
 
-/** What the agent reads of `/peers`, without the text between. */
+/** Builds the agent's view of `/peers` without rendering and parsing text. */
 function peersOf(core: CoreModel): CorePeers {
   const { network } = core.options;
   const authenticated = network.connectionsOf(core).map(({ address, direction, other }): CorePeer => ({
@@ -48,9 +48,9 @@ function inboundFirst(peers: readonly CorePeer[]): readonly CorePeer[] {
 }
 
 /**
- * CoreApi straight onto a CoreModel, with no socket between: for simulated time. A Core that hangs times out at once.
- * Of a Core that answers as it should, `/info` and `/peers` come as data, which is never written and read as text: that
- * both ways give the same is tested.
+ * A CoreApi that calls a CoreModel without a socket, for simulated time. A hung Core times out immediately. If the Core
+ * responds normally, `/info` and `/peers` skip rendering and parsing. A test checks that both paths give the same
+ * result.
  */
 export class ModelCoreApi implements CoreApi {
   readonly #core: CoreModel;

@@ -2,10 +2,10 @@ import type { PeerProbe } from "../../../agent/core/PeerProbe.ts";
 import type { CoreModel } from "./CoreModel.ts";
 import type { FakeNetwork } from "./FakeNetwork.ts";
 
-/** Finds out about the Cores of a FakeNetwork. Names resolve as the test says. */
+/** Probes the Cores of a FakeNetwork. The test sets how names resolve. */
 export class ModelProbe implements PeerProbe {
   readonly names = new Map<string, readonly string[]>();
-  /** What was asked, in order. */
+  /** The queries, in order. */
   readonly asked: string[] = [];
   readonly #network: FakeNetwork;
   readonly #own: CoreModel;

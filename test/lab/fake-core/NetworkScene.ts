@@ -42,7 +42,7 @@ export class NetworkScene {
     return [a, b];
   }
 
-  /** Connects each with the next. */
+  /** Connects each Core to the next. */
   chain(cores: readonly CoreModel[]): void {
     for (const [index, core] of cores.entries()) {
       const next = cores[index + 1];

@@ -6,7 +6,7 @@ import type { Timeline } from "./Timeline.ts";
 /** A connection from one Core to another, from its first packet. */
 export interface Link {
   readonly caller: CoreModel;
-  /** As dialed. */
+  /** The address that the caller dialed. */
   readonly address: string;
   /** Undefined if no Core answers at the address. */
   readonly callee: CoreModel | undefined;
@@ -92,7 +92,7 @@ const outOfSyncReconnect = 60_000;
 
 const maxOutboundPending = 56;
 
-/** MIN_INBOUND_FACTOR: a Core without inbound peers dials no more than these by itself. */
+/** MIN_INBOUND_FACTOR: the most peers that a Core without inbound peers dials by itself. */
 const uncalledTarget = 3;
 
 interface OverlayOptions {
@@ -101,7 +101,7 @@ interface OverlayOptions {
   readonly random: Random;
   /** Milliseconds from a dial until both sides are authenticated. */
   readonly handshake: number;
-  /** What answers at an address; "silent" accepts and sends nothing. */
+  /** Returns the listener at an address. "silent" accepts connections and sends nothing. */
   readonly at: (caller: CoreModel, address: string) => CoreModel | "silent" | undefined;
   /** An authenticated connection came or went. */
   readonly onChange: () => void;
@@ -121,7 +121,7 @@ export class Overlay {
     this.#options = options;
   }
 
-  /** Starts the Core's tick, which ends with this start of the Core. */
+  /** Starts the Core's tick, which runs until the Core stops or restarts. */
   start(core: CoreModel): void {
     const { timeline } = this.#options;
     const { tracking } = core;

@@ -38,19 +38,19 @@ export function readRecording(version: CoreVersion): Recording {
   return JSON.parse(readFileSync(file, "utf8")) as Recording;
 }
 
-/** The exchange of this id; there must be one. */
+/** Returns the exchange with this id. Throws if there is none. */
 function findExchange({ exchanges }: Recording, id: string): Exchange {
   const found = exchanges.find((exchange) => exchange.id === id);
   if (!found) throw new RangeError(`the recording has no ${id}`);
   return found;
 }
 
-/** The body of the exchange of this id; there must be one. */
+/** Returns the body of the exchange with this id. Throws if there is no such exchange. */
 export function recordedBody(recording: Recording, id: string): string {
   return findExchange(recording, id).body ?? "";
 }
 
-/** The bytes of one answer, taken apart. */
+/** A raw response, split into its parts. */
 export interface RawAnswer {
   readonly statusLine: string;
   readonly headers: readonly string[];

@@ -21,7 +21,7 @@ export interface RecordedInfo {
   };
 }
 
-/** A small fake network in the situation of a recorded one. */
+/** A small fake network that reproduces the state of a recorded network. */
 export class ReplayScene {
   readonly clock = new VirtualClock();
   readonly network: FakeNetwork;
@@ -49,7 +49,7 @@ export class ReplayScene {
     return core;
   }
 
-  /** Another Core that this one is connected to. */
+  /** Starts another Core and connects `core` to it. */
   async startPeer(core: FakeCore, port: number, options: Partial<FakeCoreOptions> = {}): Promise<FakeCore> {
     const peer = await this.start(options, port);
     this.network.connect(core.model, `127.0.0.1:${port}`);
@@ -71,7 +71,7 @@ export class ReplayScene {
     await this.#surround(core, lost ? 2 : peers.authenticated_count, head);
     if (closes) await this.#close(core, ledger.num);
     if (lost) await this.#lose(core);
-    // A Core that stood still, or ledgers replayed faster than they closed, are older than they can be here.
+    // If the real Core stalled or replayed ledgers faster than they closed, its ledger is older than the model allows.
     const stale = closes && !lost && ledger.age > 5;
     if (stale) core.model.script = { ledgerAgeSeconds: ledger.age };
     else await this.clock.advance((closes ? ledger.age : seconds) * 1_000);

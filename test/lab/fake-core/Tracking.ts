@@ -9,7 +9,7 @@ export interface CatchUp {
   readonly ends: number;
 }
 
-/** What a started Core knows of the network: `/info`'s state. Source: ApplicationImpl::getState, v27.1.0. */
+/** A running Core's view of the network: the state in `/info`. Source: ApplicationImpl::getState, v27.1.0. */
 export class Tracking {
   readonly #database: CoreDatabase;
   readonly #waits: boolean;
@@ -36,7 +36,7 @@ export class Tracking {
     return this.#heardAt + stuckAfter;
   }
 
-  /** Takes the network's next ledger, or the last of those it missed. */
+  /** Applies the network's next ledger, or the last ledger that the Core missed. */
   close(ledger: number, closedAt: number, now: number): void {
     this.#database.ledger = ledger;
     this.#database.closedAt = closedAt;

@@ -2,7 +2,7 @@ import type { CoreFault, CoreModel } from "./CoreModel.ts";
 import { renderInfo, renderPeers } from "./renderAnswers.ts";
 import { renderStyled } from "./renderStyled.ts";
 
-/** What a fake Core sends back, or does instead. */
+/** A fake Core's response, or the way it fails to respond. */
 export type FakeAnswer =
   | {
       readonly kind: "answer";
@@ -28,8 +28,8 @@ function exception(message: string): string {
 }
 
 /**
- * What Core makes of `/connect`'s parameters: every form of the recordings. `localhost` is the one name it resolves;
- * `badPort` is what it says of a port that cannot be.
+ * Parses `/connect`'s parameters as Core does, in every recorded form. It resolves only the name `localhost`. `badPort`
+ * is the message for an invalid port.
  */
 function readPeerAddress(peer: string | null, port: string | null, badPort: string): PeerAddress {
   if (peer === null || port === null || port === "")
@@ -90,7 +90,7 @@ const faults: Readonly<Record<CoreFault, FakeAnswer>> = {
   hang: { kind: "hang" },
 };
 
-/** Milliseconds: an agent cannot know yet that a peer or Core itself began a connection. */
+/** For this many milliseconds, an agent can't yet know that a peer or Core itself opened a connection. */
 const unnoticed = 500;
 
 /** A real Core logs "an internal bug" when told to dial a peer that it has, pending or not (connectToImpl). */
@@ -145,7 +145,7 @@ function reload(core: CoreModel): Outcome {
   return { answer: text('{"status": "reloaded"}') };
 }
 
-/** Names as in the recordings; a command that is not here is unknown, among them some that a real Core has. */
+/** Command names match the recordings. All other commands are unknown, including some that a real Core has. */
 const commands: Readonly<Record<string, (core: CoreModel, query: URLSearchParams) => Outcome>> = {
   "/info": (core, query) => ({ answer: text(renderInfo(core, query.get("compact") === "false")) }),
   "/peers": (core, query) => ({ answer: text(renderPeers(core, query.get("fullkeys") === "true")) }),
@@ -163,7 +163,7 @@ function isReload(path: string, query: URLSearchParams): boolean {
   return path === "/config-reload" || (path === "/http-command" && query.get("command") === "config-reload");
 }
 
-/** What a Core in this state answers to a path with its query, and what it would complain about in its log. */
+/** Returns the Core's response to a path and query, and any complaint that it would log. */
 export function answerCommand(core: CoreModel, target: string): Outcome {
   if (core.fault) return { answer: faults[core.fault] };
   const at = target.indexOf("?");

@@ -55,7 +55,7 @@ for (const version of ["19.0.1", "27.1.0"] satisfies readonly CoreVersion[])
           replay(open(quorumOf(group[0] ?? { id: "", request: "" })), group, recording));
     }
 
-    it("is played again in full, but for what is listed as not modelled", () => {
+    it("is replayed in full, except for exchanges listed as not modeled", () => {
       assert.deepEqual([...left], []);
     });
   });

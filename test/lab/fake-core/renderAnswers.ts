@@ -31,7 +31,7 @@ const buckets = new Rendered(
 
 const memo = new TextMemo<CoreModel>();
 
-/** Everything that Core says of its quorum depends on. */
+/** All inputs to Core's quorum report. */
 function quorumFactsOf(core: CoreModel) {
   const { agreed = 0, closes = false } = core.tracking ?? {};
   const { ledger, state } = core;
@@ -164,7 +164,8 @@ function keyOf(
 }
 
 /**
- * `/peers`: objects for the authenticated, strings for the others, null for none; `fullKeys`: keys in place of names.
+ * Renders `/peers`: objects for authenticated peers, strings for pending peers, and null for an empty list. `fullKeys`
+ * shows keys instead of names.
  */
 export function renderPeers(core: CoreModel, fullKeys: boolean): string {
   const { clock, network } = core.options;

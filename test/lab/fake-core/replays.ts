@@ -4,7 +4,7 @@ import type { FakeCore } from "./FakeCore.ts";
 import { type Exchange, type RawAnswer, type Recording, sendRaw } from "./Recording.ts";
 import type { RecordedInfo, ReplayScene } from "./ReplayScene.ts";
 
-/** The fake answers with the recorded bytes. */
+/** Asserts that the fake responds with the recorded bytes. */
 async function assertSame(core: FakeCore, { body, headers, request, statusLine }: Exchange): Promise<void> {
   const answer = await sendRaw(core.port, request);
   // c_connect_life was recorded without status and headers.
@@ -16,7 +16,7 @@ async function assertAll(core: FakeCore, exchanges: readonly Exchange[]): Promis
   for (const exchange of exchanges) await assertSame(core, exchange);
 }
 
-/** Status line and content type are the recorded ones. */
+/** Asserts that the status line and content type match the recording. */
 function assertHead({ headers, statusLine }: RawAnswer, exchange: Exchange): void {
   const type = (all: readonly string[] = []): readonly string[] =>
     all.filter((header) => !header.includes("Length"));
@@ -40,7 +40,7 @@ export interface InfoBody {
   readonly info: RecordedInfo & { readonly quorum: { readonly qset: object } };
 }
 
-/** The answers are equal except for the figures of the quorum set, which depend on the recorded network's past. */
+/** Asserts that the responses match, except for the quorum set's numbers, which depend on the network's history. */
 function assertInfo(body: string, recorded: string): void {
   const [fake, real] = [parseMasked(body), parseMasked(recorded)] as [InfoBody, InfoBody];
   const { age } = (JSON.parse(recorded) as InfoBody).info.ledger;
@@ -96,7 +96,7 @@ function hasPending({ body = "", request }: Exchange): boolean {
   return / \/peers(\?|$)/.test(request) && /"(in|out)bound" : \[ "/.test(body) && !body.includes('"olver"');
 }
 
-/** The first that matches counts. */
+/** The first match wins. */
 export const replays: readonly Replay[] = [
   {
     what: "a Core that is down, or that listens on another address, refuses",

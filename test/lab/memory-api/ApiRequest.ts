@@ -1,21 +1,21 @@
-/** One request to the API server, whatever carried it. */
+/** A request to the API server, independent of the transport. */
 export interface ApiRequest {
   readonly method: string;
   readonly url: URL;
   /** Names in lower case. */
   readonly headers: Readonly<Record<string, string | readonly string[] | undefined>>;
-  /** As text; empty where there is none. */
+  /** Empty if the request has no body. */
   readonly body: string;
-  /** Aborts when the client has gone. */
+  /** Aborts when the client disconnects. */
   readonly signal: AbortSignal;
 }
 
-/** A document, or the lines of a watch, each JSON without its end. */
+/** A document, or the JSON lines of a watch without their newlines. */
 export type ApiAnswer =
   | { readonly status: number; readonly document: unknown }
   | { readonly status: 200; readonly lines: AsyncIterable<string> };
 
-/** Asks the HTTP server of a pod for a path. Rejects with the API server's refusal where it can't be reached. */
+/** Requests a path from a pod's HTTP server. Rejects with the API server's error if the pod is unreachable. */
 export type PodProxy = (
   pod: { readonly namespace: string; readonly name: string; readonly port: number },
   path: string,

@@ -9,7 +9,7 @@ import { parseFieldSelector, parseLabelSelector } from "./selectors.ts";
 import { watchLines } from "./watchLines.ts";
 import { writeObject } from "./writeObject.ts";
 
-/** Where a page begins: after this key, of the collection as it was at this version. */
+/** A page starts after this key, in the collection at this version. */
 interface PageStart {
   readonly version: number;
   readonly after: string;
@@ -17,11 +17,11 @@ interface PageStart {
 
 interface Page {
   readonly items: readonly KubeObject[];
-  /** Of the next page; absent after the last one. */
+  /** The continue token for the next page. Absent on the last page. */
   readonly token?: string;
 }
 
-/** The first objects of a list after `after`, so many of them (0: all), and how to ask for the next. */
+/** Returns up to `limit` objects (0 means all) after the key `after`, and the token for the next page. */
 function pageOfList(list: KubeList<KubeObject>, limit: number, after?: string): Page {
   const rest = after === undefined ? list.items : list.items.filter((item) => objectKey(item) > after);
   if (limit <= 0 || rest.length <= limit) return { items: rest };
@@ -31,7 +31,7 @@ function pageOfList(list: KubeList<KubeObject>, limit: number, after?: string): 
   return { items, token: Buffer.from(JSON.stringify(start)).toString("base64url") };
 }
 
-/** What a token of pageOfList says. Throws the server's 400 for one that is none. */
+/** Parses a token from pageOfList. Throws the server's 400 if it is invalid. */
 function parsePageToken(token: string): PageStart {
   try {
     return JSON.parse(Buffer.from(token, "base64url").toString("utf8")) as PageStart;
@@ -42,12 +42,12 @@ function parsePageToken(token: string): PageStart {
 
 const partial = { apiVersion: "meta.k8s.io/v1", kind: "PartialObjectMetadata" } as const;
 
-/** Whether a client accepts metadata alone, as lib/kube/partialMetadata asks for it. */
+/** Whether the client requests only metadata, as lib/kube/partialMetadata does. */
 function wantsMetadata(accept: unknown): boolean {
   return typeof accept === "string" && /as=PartialObjectMetadata/.test(accept);
 }
 
-/** An object in the form that the client accepts. Tables are not among them: clients fall back to the object. */
+/** An object in the format that the client accepts. Tables are unsupported, so clients fall back to the object. */
 function shownDocument(object: KubeObject, accept: unknown): unknown {
   return wantsMetadata(accept) ? { ...partial, metadata: object.metadata } : object;
 }
@@ -67,10 +67,10 @@ const version = {
 const podProxyPath =
   /^\/api\/v1\/namespaces\/(?<namespace>[^/]+)\/pods\/(?<name>[^/:%]+)(?::|%3A)(?<port>\d+)\/proxy(?<rest>\/.*)$/;
 
-/** Seconds that a watch lasts whose client does not say how long. */
+/** The default watch timeout, in seconds. */
 const usualTimeout = 1800;
 
-/** What the API server answers to whom it knows. */
+/** Handles authenticated requests to the API server. */
 export class ApiRoutes {
   readonly #api: MemoryApi;
   readonly #proxyPod: PodProxy | undefined;
@@ -145,7 +145,7 @@ export class ApiRoutes {
         "",
         "sendInitialEvents is forbidden for watch: not supported here",
       );
-    // Throws before anything of the answer has been sent.
+    // Throws before any of the response is sent.
     parseLabelSelector(labelSelector);
     const lines = watchLines(this.#api, {
       collection,
@@ -159,7 +159,7 @@ export class ApiRoutes {
     return { status: 200, lines };
   }
 
-  /** Of a list that goes on: of the version that its first page was of, for as long as that is remembered. */
+  /** Returns one page. Later pages use the first page's version, as long as the history has it. */
   async #page(
     collection: Collection,
     fits: (object: KubeObject) => boolean,
@@ -168,7 +168,7 @@ export class ApiRoutes {
     const query = url.searchParams;
     const resourceVersion = query.get("resourceVersion") ?? "";
     const token = query.get("continue") ?? "";
-    // What the cache holds comes whole.
+    // A list from the watch cache is not paginated.
     const limit = resourceVersion === "0" ? 0 : Number(query.get("limit") ?? 0);
     if (token !== "" && resourceVersion !== "")
       throw refusals.badRequest("specifying resource version is not allowed when using continue");

@@ -24,14 +24,14 @@ function mapOf(value: unknown): JsonObject {
 }
 
 /**
- * Every field of an object that a manager can own, with its value in JSON. A field is written as the JSON of its path's
- * elements, in the form of managedFields: `f:name`, or `k:{…}` for the item of a list that is merged by keys. What is
- * the same in `unlike`, at the top or right under metadata, is left out whole.
+ * Returns every field that a manager can own, with its value as JSON. Each key is the JSON of the field's path
+ * elements, in managedFields format: `f:name`, or `k:{…}` for an item of a list that merges by keys. Skips top-level
+ * fields and direct children of metadata that are the same in `unlike`.
  */
 export function readFields(object: JsonObject, unlike: JsonObject = {}): ReadonlyMap<string, string> {
   const fields = new Map<string, string>();
   const apiVersion = String(object["apiVersion"]);
-  // `path` is the JSON of its elements, without the bracket at its end.
+  // `path` is a JSON array of path elements, without the closing bracket.
   const walk = (value: unknown, field: string, path: string): void => {
     if (isJsonObject(value)) {
       const names = Object.keys(value);
@@ -59,10 +59,10 @@ export function readFields(object: JsonObject, unlike: JsonObject = {}): Readonl
   return fields;
 }
 
-/** What was read before: objects of the server are frozen, and most writes leave most managers' fields alone. */
+/** Caches decoded fields. The server's objects are frozen, and most writes don't change most managers' fields. */
 const known = new WeakMap<JsonObject, ReadonlySet<string>>();
 
-/** The fields in a manager's FieldsV1, as `readFields` writes them: the same set each time. */
+/** Decodes a manager's FieldsV1 into the format of `readFields`. A frozen input always returns the same set. */
 function decodeFields(fieldsV1: JsonObject): ReadonlySet<string> {
   const fields = known.get(fieldsV1) ?? readTree(fieldsV1);
   if (Object.isFrozen(fieldsV1)) known.set(fieldsV1, fields);
@@ -87,14 +87,14 @@ interface Tree {
   [element: string]: Tree;
 }
 
-/** The fields of one manager as managedFields shows them (FieldsV1); `decodeFields` reads them again. */
+/** Encodes one manager's fields as FieldsV1. The inverse of `decodeFields`. */
 function encodeFields(fields: ReadonlySet<string>): JsonObject {
   const root: Tree = {};
   for (const field of [...fields].sort()) {
     let tree = root;
     const path = JSON.parse(field) as readonly string[];
     for (const element of path) tree = tree[element] ??= {};
-    // An item of a list is owned besides its fields.
+    // A manager owns a list item separately from the item's fields.
     if (path.at(-1)?.startsWith("k:")) tree["."] = {};
   }
   return root;
@@ -127,14 +127,14 @@ export class FieldOwners {
     return this.#owned.get(idOf(manager))?.fields ?? new Set();
   }
 
-  /** True if this manager owns all of these, and no other owns any. */
+  /** True if this manager is the sole owner of all these fields. */
   areOnly(manager: FieldManager, fields: readonly string[]): boolean {
     const own = this.of(manager);
     const others = this.others(manager);
     return fields.every((field) => own.has(field) && !others.some((other) => other.fields.has(field)));
   }
 
-  /** The managers besides this one, with what they own. */
+  /** The other managers and their fields. */
   others(
     manager: FieldManager,
   ): readonly { readonly manager: string; readonly fields: ReadonlySet<string> }[] {
@@ -157,7 +157,7 @@ export class FieldOwners {
         owned.fields = new Set([...owned.fields].filter((field) => !taken.has(field)));
   }
 
-  /** The entries as they are now; `time` is that of those that changed. */
+  /** The current entries. Entries that changed get `time` as their timestamp. */
   entries(time: string): readonly ManagedFieldsEntry[] {
     return [...this.#owned.values()]
       .filter(({ fields }) => fields.size > 0)

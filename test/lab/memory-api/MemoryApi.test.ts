@@ -41,7 +41,7 @@ async function open() {
   return { clock, api };
 }
 
-test("a namespace takes with it what is in it", async () => {
+test("deleting a namespace deletes its objects", async () => {
   const { api } = await open();
   await openNamespace(api, "there");
   await api.create(podIn("here", "a"), eachCall);
@@ -97,7 +97,7 @@ test("a running pod is evicted only where its budget's status allows", async () 
   assert.ok((await api.get(reference("here", "a"), eachCall)).metadata.deletionTimestamp);
 });
 
-test("what comes back can't be changed, and what was sent may be", async () => {
+test("freezes returned objects, but not the caller's input", async () => {
   const { api } = await open();
   const sent = { ...podIn("here", "a"), spec: { nodeName: "node-1", containers: [{ name: "core" }] } };
   const made = await api.create(sent, eachCall);

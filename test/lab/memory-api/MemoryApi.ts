@@ -27,13 +27,13 @@ import { type Admission, WebhookAdmission } from "./WebhookAdmission.ts";
 
 export interface MemoryApiOptions {
   readonly clock: Clock;
-  /** What pods pass before they are created; mutating webhooks unless told otherwise. */
+  /** Admission for new pods. Defaults to mutating webhooks. */
   readonly admission?: Admission;
-  /** Has the last word on each write; there is none unless told otherwise. */
+  /** The final check on each write. There is none by default. */
   readonly validate?: ValidatingAdmission;
   /** Tells several servers apart, whose objects must have different uids. */
   readonly server?: number;
-  /** Seconds to which the server over HTTP shortens tokens (kube-apiserver --service-account-max-token-expiration). */
+  /** The maximum token lifetime over HTTP, in seconds (kube-apiserver --service-account-max-token-expiration). */
   readonly longestToken?: number;
 }
 
@@ -43,10 +43,10 @@ interface NamedInNamespace {
 }
 
 /**
- * A Kubernetes API server in memory, for an administrator: no RBAC, no validation beyond names, no admission but
- * mutating webhooks for pods (so pods need no service account) and what it is given as `validate`, and of all
- * controllers only what empties a namespace. It waits on nothing but the clock and admission, and makes no random
- * choices: the same calls give the same objects, tokens excepted. Objects are frozen.
+ * An in-memory Kubernetes API server with administrator access. It has no RBAC and validates only names. Admission
+ * consists of mutating webhooks for pods and the `validate` option, so pods need no service account. Its only
+ * controller empties deleted namespaces. It waits only for the clock and admission. It is deterministic: the same calls
+ * produce the same objects, except for tokens. Objects are frozen.
  */
 export class MemoryApi implements KubeApi {
   readonly #objects: ObjectService;
@@ -132,22 +132,22 @@ export class MemoryApi implements KubeApi {
     return this.#objects.setStatus(reference, status, options) as KubeObject as T;
   }
 
-  /** What is there, without a request. */
+  /** Returns the stored object without making a request. */
   find(reference: ObjectReference): KubeObject | undefined {
     return this.#objects.find(reference);
   }
 
-  /** Of the newest write. */
+  /** The version of the latest write. */
   get version(): number {
     return this.#objects.version;
   }
 
-  /** The oldest version of which all is remembered that was written since. */
+  /** The history has every write after this version. */
   get oldest(): number {
     return this.#objects.oldest;
   }
 
-  /** What reads showed at that version; the oldest that is remembered, where it is older. */
+  /** Reads the state at `version`, or at the oldest version in the history if `version` is older. */
   asOf(version: number): Pick<KubeApi, "get" | "list"> {
     return {
       get: (reference, options) => this.#get(reference, options, version),
@@ -158,7 +158,7 @@ export class MemoryApi implements KubeApi {
     };
   }
 
-  /** Whose token this is; undefined for one that is unknown, has expired, or whose pod has gone. */
+  /** Returns the token's user, or undefined if the token is unknown or expired, or its pod is gone. */
   authenticate(token: string): TokenUser | undefined {
     return this.#objects.authenticate(token);
   }

@@ -33,7 +33,7 @@ describe("MemoryApiServer", async () => {
   const { headers } = await server.adminConnection.credentials();
   after(async () => server.close());
 
-  /** By HTTP/1.1, which is all that Node's https speaks. */
+  /** Uses HTTP/1.1, the only version that Node's https supports. */
   const ask = async (path: string, options: RequestOptions = { headers }) => {
     const { promise, resolve, reject } = Promise.withResolvers<{ status: number; body: string }>();
     const outgoing = get(`${server.url}${path}`, { ca: server.ca, agent: false, ...options }, (incoming) => {
@@ -66,7 +66,7 @@ describe("MemoryApiServer", async () => {
     assert.ok(events.every(({ type }) => type === "ADDED"));
   });
 
-  test("tells what it serves", async () => {
+  test("serves API discovery", async () => {
     assert.equal((await ask("/readyz")).body, "ok");
     assert.equal((await json("/version"))["minor"], "37");
     assert.deepEqual((await json("/api"))["versions"], ["v1"]);
@@ -87,7 +87,7 @@ describe("MemoryApiServer", async () => {
     assert.equal((await ask("/api/v1/pods?watch=true&labelSelector=a%20b")).status, 400);
   });
 
-  test("asks the HTTP server of a pod that is there, where it is told how, and no other", async () => {
+  test("proxies requests only to existing pods, and only if a pod proxy is configured", async () => {
     const pod = { apiVersion: "v1", kind: "Pod", metadata: { namespace: "here", name: "asked" } };
     await api.create({ ...pod, spec: { containers: [{ name: "core", image: "core" }] } }, eachCall);
     const proxying = await MemoryApiServer.start({

@@ -21,9 +21,9 @@ import { refusals } from "./refusals.ts";
 import { statusDocument } from "./watchLines.ts";
 
 /**
- * A MemoryApi over HTTPS on the loopback interface, by HTTP/2 and 1.1, for clients that know nothing of it: the agent,
- * the webhook, and kubectl's get, describe, create, patch and delete (with `--validate=false`: there is no OpenAPI).
- * The administrator's token and those of createToken allow everything: there is no RBAC.
+ * Serves a MemoryApi over HTTPS (HTTP/2 and 1.1) on loopback to unmodified clients: the agent, the webhook, and
+ * kubectl's get, describe, create, patch and delete (with `--validate=false`, because there is no OpenAPI). There is no
+ * RBAC: the administrator's token and tokens from createToken allow everything.
  */
 export class MemoryApiServer {
   readonly url: string;
@@ -56,8 +56,8 @@ export class MemoryApiServer {
   }
 
   /**
-   * Resolves once it takes connections, with a new certificate that is valid for a week. `proxyPod` answers for the
-   * HTTP servers of pods; without it that subresource is not served.
+   * Starts the server with a new certificate that is valid for a week, and resolves once it accepts connections.
+   * `proxyPod` handles requests to pods' HTTP servers. Without it, that subresource is not served.
    */
   static async start({
     api,
@@ -72,7 +72,7 @@ export class MemoryApiServer {
       cert: certificate,
       key: privateKey,
       allowHTTP1: true,
-      // Megabytes: by default a connection with 10 that wait to be read takes no more requests.
+      // In megabytes. By default, a connection with 10 MB of unread data rejects new requests.
       maxSessionMemory: 1_000,
     });
     server.listen(0, "127.0.0.1");
@@ -85,12 +85,12 @@ export class MemoryApiServer {
     return kubeconfigText({ url: this.url, ca: this.ca, token: this.#adminToken });
   }
 
-  /** As its administrator. */
+  /** A connection with administrator access. */
   get adminConnection(): KubeConnection {
     return tokenConnection({ url: this.url, ca: this.ca, token: this.#adminToken });
   }
 
-  /** Ends all connections, also those on which watches are open. */
+  /** Closes all connections, even if they have open watches. */
   async close(): Promise<void> {
     const closed = once(this.#server, "close");
     this.#server.close();
@@ -130,7 +130,7 @@ async function send(response: Http2ServerResponse, answer: ApiAnswer, signal: Ab
     return;
   }
   response.writeHead(answer.status, { "content-type": "application/json" });
-  // Its types leave out that it has this too.
+  // The type definitions omit this method.
   (response as Http2ServerResponse & { flushHeaders(): void }).flushHeaders();
   for await (const line of answer.lines) if (!signal.aborted) response.write(`${line}\n`);
   response.end();

@@ -27,9 +27,8 @@ import type { Admission } from "./WebhookAdmission.ts";
 const undisturbed = new Set(["Pending", "Succeeded", "Failed"]);
 
 /**
- * Throws the server's 429 when a PodDisruptionBudget keeps the pod from being evicted. As on a real server what
- * counts is the budget's status, which only a controller, or a test in its place, writes: there is none here. Pods that
- * do not run may always be evicted.
+ * Throws the server's 429 if a PodDisruptionBudget blocks the pod's eviction. As on a real server, the budget's status
+ * decides. No controller writes that status here, so the test must. Pods that are not running can always be evicted.
  */
 function assertDisruptionAllowed(pod: StoredObject, budgets: readonly StoredObject[]): void {
   const { phase = "" } = (pod["status"] ?? {}) as { readonly phase?: string };
@@ -67,7 +66,7 @@ const immortal = new Set(["default", "kube-public", "kube-system"]);
 
 const unknownManager = "unknown";
 
-/** What the server does at each request. Everything but create is done at once; refusals are thrown. */
+/** Implements the server's verbs. All except create are synchronous. They throw to refuse a request. */
 export class ObjectService {
   readonly #clock: Clock;
   readonly #admission: Admission;
@@ -118,7 +117,7 @@ export class ObjectService {
     return this.#select(selection, this.#store.version);
   }
 
-  /** What a list showed at that version. */
+  /** Lists the collection as it was at `version`. */
   listAsOf(collection: Collection, version: number) {
     const selection = new Selection(findResourceType(collection), collection);
     return this.#select(selection, Math.max(version, this.#store.oldest));
@@ -147,7 +146,7 @@ export class ObjectService {
     return this.#writer.change(type, stored, object, writeOf(type, options));
   }
 
-  /** A pod that server-side apply creates passes no admission. */
+  /** A pod that server-side apply creates skips admission. */
   patch(reference: ObjectReference, patch: Patch, options: WriteOptions): StoredObject {
     const type = findResourceType(reference);
     if (patch.type === "apply") return this.#apply(type, reference, patch, options);
@@ -258,7 +257,7 @@ export class ObjectService {
     return found;
   }
 
-  /** The namespace of an object that is to be created; none for a cluster-wide one. */
+  /** The namespace for a new object, or undefined if the object is cluster-scoped. */
   #namespaceOf(type: ResourceType, name: string | undefined): StoredObject | undefined {
     if (!type.namespaced) {
       if (name !== undefined) throw refusals.notServed();

@@ -9,16 +9,16 @@ export interface StoredChange {
   readonly type: ResourceType;
   readonly action: "ADDED" | "MODIFIED" | "DELETED";
   readonly object: StoredObject;
-  /** What was there before. */
+  /** The object before the write. */
   readonly previous: StoredObject | undefined;
 }
 
-/** How many changes can be asked for again: those before are forgotten, as etcd's compaction does. */
+/** The number of changes kept for replay. The store drops older changes, like etcd's compaction. */
 const historyLimit = 10_000;
 
 /**
- * The objects of one server, under one count of versions, with what changed. Every call is done when it returns: what
- * reads and then writes without waiting in between can't be interrupted.
+ * One server's objects and their change history, with a single version counter. All calls are synchronous, so a read
+ * and a write with no await between them are atomic.
  */
 export class ObjectStore {
   readonly #objects = new Map<ResourceType, Map<string, StoredObject>>();
@@ -27,7 +27,7 @@ export class ObjectStore {
   #version = 1;
   #oldest = 1;
 
-  /** Of the newest write, whatever its kind. */
+  /** The version of the latest write to any kind. */
   get version(): number {
     return this.#version;
   }
@@ -37,7 +37,7 @@ export class ObjectStore {
     return this.#oldest;
   }
 
-  /** The kinds that it has held objects of. */
+  /** The kinds that the store has ever held. */
   types(): readonly ResourceType[] {
     return [...this.#objects.keys()];
   }
@@ -55,7 +55,7 @@ export class ObjectStore {
       .map(([, object]) => object);
   }
 
-  /** Keeps the object under a new version; it comes back as it is kept. */
+  /** Stores the object under a new version, and returns the stored object. */
   put(type: ResourceType, object: StoredObject): StoredObject {
     const kept = this.#objects.get(type) ?? new Map<string, StoredObject>();
     this.#objects.set(type, kept);
@@ -67,7 +67,7 @@ export class ObjectStore {
     return stored;
   }
 
-  /** Removes the object of that address; `object` is what it was at last. */
+  /** Removes the object with this namespace and name. `object` is its final state. */
   remove(type: ResourceType, object: StoredObject): StoredObject {
     const kept = this.#objects.get(type);
     const previous = kept?.get(objectKey(object));
@@ -77,10 +77,10 @@ export class ObjectStore {
     return last;
   }
 
-  /** What was written after `version`, or undefined when that is forgotten. */
+  /** The changes after `version`, or undefined if the history no longer has them. */
   changesAfter(version: number): readonly StoredChange[] | undefined {
     if (version < this.#oldest) return undefined;
-    // Each version is one change, and the first that is remembered comes right after the oldest.
+    // Each version is one change, and the history starts right after the oldest version.
     return this.#history.slice(version - this.#oldest);
   }
 
@@ -90,7 +90,7 @@ export class ObjectStore {
     this.#oldest = this.#version;
   }
 
-  /** Calls back at each change, until what is returned is called. */
+  /** Calls the listener on each change. Returns a function that unsubscribes. */
   subscribe(listener: (change: StoredChange) => void): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);

@@ -9,22 +9,19 @@ import type { ResourceType } from "./resourceTypes.ts";
 import type { ManagedFieldsEntry, StoredMeta, StoredObject } from "./StoredObject.ts";
 
 export interface ValidatedWrite {
-  /** None where an object is made. */
+  /** Undefined for a create. */
   readonly before: StoredObject | undefined;
-  /** As it is to be kept, but for its new version; none where an object is deleted. */
+  /** The object to store, without its new version. Undefined for a delete. */
   readonly after: StoredObject | undefined;
   readonly dryRun: boolean;
 }
 
-/** Who has the last word on a write, as ValidatingAdmissionPolicies have: throws the server's ApiError to refuse it. */
+/** The final check on a write, like a ValidatingAdmissionPolicy. Throws the server's ApiError to refuse the write. */
 export type ValidatingAdmission = (write: ValidatedWrite) => void;
 
 const alphabet = "bcdfghjklmnpqrstvwxz2456789";
 
-/**
- * The uids and name endings that one server gives out: all different, also from another server's, and the same in each
- * run.
- */
+/** Generates one server's uids and name suffixes. They are deterministic and unique; uids also across servers. */
 export class Identities {
   readonly #server: string;
   #uids = 0;
@@ -39,7 +36,7 @@ export class Identities {
     return `${this.#server}-0000-4000-8000-${String(this.#uids).padStart(12, "0")}`;
   }
 
-  /** What is put behind a generateName. */
+  /** Returns a suffix for a generateName. */
   suffix(): string {
     this.#suffixes += 1;
     let left = this.#suffixes;
@@ -55,12 +52,12 @@ export class Identities {
 export interface Write {
   readonly manager: FieldManager;
   readonly dryRun: boolean;
-  /** What server-side apply has found out already. */
+  /** The entries that server-side apply has already computed. */
   readonly managedFields?: readonly ManagedFieldsEntry[];
   readonly subresource?: "status";
 }
 
-/** Makes and changes objects by the server's rules, each at one stroke. Throws the server's refusals. */
+/** Creates and updates objects atomically, by the server's rules. Throws the server's refusals. */
 export class ObjectWriter {
   readonly #store: ObjectStore;
   readonly #clock: Clock;
@@ -79,7 +76,7 @@ export class ObjectWriter {
     this.#validate = options.validate;
   }
 
-  /** `object` with its defaults, and admitted. */
+  /** `object` must already have its defaults and have passed admission. */
   create(type: ResourceType, object: JsonObject, write: Write): StoredObject {
     const { metadata: sent, ...rest } = normalize(type, object);
     assertWritable(type, rest);
@@ -105,7 +102,7 @@ export class ObjectWriter {
     return write.dryRun ? freeze(managed) : this.#store.put(type, managed);
   }
 
-  /** The stored object, made what `written` says; it stays as it is when that changes nothing. */
+  /** Updates the stored object to match `written`. Writes nothing if nothing changes. */
   change(type: ResourceType, stored: StoredObject, written: JsonObject, write: Write): StoredObject {
     const normal = normalize(type, written);
     assertWritable(type, normal);
@@ -121,8 +118,8 @@ export class ObjectWriter {
   }
 
   /**
-   * Removes the object, or marks it for those who must finish first: a pod's kubelet, finalizers. A pod is marked in
-   * any case, so that watches see two changes.
+   * Removes the object, or marks it for deletion if a kubelet or finalizers must finish first. A pod is always marked,
+   * so that watches see two changes.
    */
   delete(type: ResourceType, stored: StoredObject, gracePeriodSeconds: number | undefined): void {
     this.#validate({ before: stored, after: undefined, dryRun: false });
@@ -135,12 +132,12 @@ export class ObjectWriter {
     this.#store.remove(type, marked);
   }
 
-  /** As timestamps are written. */
+  /** The current time as an API timestamp. */
   now(): string {
     return timestamp(this.#clock.now());
   }
 
-  /** With the time by which it is to be gone, which is only ever brought forward. */
+  /** Sets the deletion timestamp, which can only move earlier. */
   #mark(type: ResourceType, stored: StoredObject, grace: number): StoredObject {
     const { deletionTimestamp, deletionGracePeriodSeconds: granted = 0, generation } = stored.metadata;
     if (deletionTimestamp !== undefined && grace >= granted) return stored;
@@ -209,7 +206,7 @@ function assertRoleKept({ kind }: ResourceType, stored: StoredObject, next: Stor
   throw refusals.invalid(kind, stored.metadata.name, "roleRef: Invalid value: cannot change roleRef");
 }
 
-/** Seconds that a pod has to end; none where no kubelet has it, or it has ended. */
+/** The pod's grace period in seconds. Zero if the pod is unscheduled or has terminated. */
 function graceOf(pod: StoredObject, asked: number | undefined): number {
   const spec = pod["spec"] as
     | { readonly nodeName?: string; readonly terminationGracePeriodSeconds?: number }

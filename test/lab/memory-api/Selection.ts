@@ -11,7 +11,7 @@ export class Selection {
   readonly #name: string | undefined;
   readonly #fits: (labels: Readonly<Record<string, string>>) => boolean;
 
-  /** Throws the server's 400 for a selector that is none. */
+  /** Throws the server's 400 for an invalid selector. */
   constructor(type: ResourceType, { namespace, name, labelSelector = "" }: Collection) {
     this.type = type;
     this.namespace = namespace;
@@ -34,8 +34,8 @@ export interface SelectedChange {
 }
 
 /**
- * What a change is to those who watch a selection: an object that leaves it is deleted for them, as it was while it
- * belonged, with the version at which it left.
+ * Converts a change to the event that watchers of a selection see. An object that leaves the selection appears as
+ * deleted, with its last matching state and the version at which it left.
  */
 export function selectChange(change: StoredChange, selection: Selection): SelectedChange | undefined {
   const { action, object, previous } = change;

@@ -5,7 +5,7 @@ import type { ObjectStore } from "./ObjectStore.ts";
 import { refusals } from "./refusals.ts";
 import type { ResourceType } from "./resourceTypes.ts";
 
-/** Who shows a token. */
+/** The user that a token authenticates. */
 export interface TokenUser {
   /** `system:serviceaccount:NAMESPACE:NAME`. */
   readonly username: string;
@@ -15,7 +15,7 @@ export interface TokenUser {
 interface IssuedToken extends TokenUser {
   readonly namespace: string;
   readonly account: { readonly name: string; readonly uid: string };
-  /** By the wall clock. */
+  /** Wall-clock time. */
   readonly expires: number;
 }
 
@@ -23,8 +23,8 @@ const defaultLife = 3600;
 const shortestLife = 600;
 
 /**
- * Tokens of service accounts: opaque, good until they expire or the account, or the pod that they are bound to, has
- * gone. Audiences are not looked at.
+ * Opaque service account tokens. A token is valid until it expires or its account or bound pod is deleted. Audiences
+ * are ignored.
  */
 export class ServiceAccountTokens {
   readonly #issued = new Map<string, IssuedToken>();
@@ -71,7 +71,7 @@ export class ServiceAccountTokens {
     return { token, expirationTimestamp: `${new Date(expires).toISOString().slice(0, 19)}Z` };
   }
 
-  /** Whose token it is, if it is good. */
+  /** Returns the token's user if the token is valid. */
   user(token: string): TokenUser | undefined {
     const issued = this.#issued.get(token);
     if (!issued || issued.expires <= this.#clock.now()) return undefined;

@@ -25,7 +25,7 @@ function open(options: Partial<WatchOptions> = {}) {
   return { clock, api, events, told, ended };
 }
 
-test("a watch with no news anywhere says nothing until its time is over", async () => {
+test("a watch is silent until its timeout if the store does not change", async () => {
   const { clock, told, ended } = open();
   await clock.advance(299_999);
   assert.deepEqual(told(), []);

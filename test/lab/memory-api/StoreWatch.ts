@@ -5,7 +5,7 @@ import type { ObjectStore } from "./ObjectStore.ts";
 import { refusals } from "./refusals.ts";
 import { selectChange, type SelectedChange, type Selection } from "./Selection.ts";
 
-/** A resourceVersion as a number; `""`, like `"0"`, names none. Throws the server's 400. */
+/** Parses a resourceVersion. Both `""` and `"0"` mean no specific version. Throws the server's 400. */
 export function parseVersion(resourceVersion: string): number {
   if (!/^[0-9]*$/.test(resourceVersion))
     throw refusals.badRequest(`invalid resource version: ${JSON.stringify(resourceVersion)}`);
@@ -14,14 +14,12 @@ export function parseVersion(resourceVersion: string): number {
 
 type Sent = SelectedChange | { readonly type: "BOOKMARK"; readonly resourceVersion: string };
 
-/** Milliseconds: how often a bookmark is due, and how long before the end the last one comes. */
+/** Milliseconds between bookmarks, and from the last bookmark to the end of the watch. */
 const bookmarkPeriod = 60_000;
 
 const lastBookmark = 2_000;
 
-/**
- * One watch of a store, over which it lasts no longer than asked. Bookmarks come only where there is news elsewhere.
- */
+/** A watch on a store. It ends by the requested timeout, and sends bookmarks only if the store has changed. */
 export class StoreWatch {
   readonly #store: ObjectStore;
   readonly #clock: Clock;
@@ -45,11 +43,11 @@ export class StoreWatch {
     this.#bookmark = this.#nextBookmark(now);
   }
 
-  /** What is sent, until why it ended. */
+  /** Yields the events, then returns the reason that the watch ended. */
   async *run(): AsyncGenerator<Sent, WatchEnd, undefined> {
     const { signal, maxSilence } = this.#options;
     const unsubscribe = this.#store.subscribe((change) => {
-      // A version that is yet to come is waited for in silence.
+      // A watch from a future version sends nothing until the store passes that version.
       if (change.version > this.#begun) this.#take(selectChange(change, this.#selection));
     });
     let silent = this.#clock.monotonic() + maxSilence;
@@ -80,7 +78,7 @@ export class StoreWatch {
     }
   }
 
-  /** Puts up what is past at `resourceVersion`; returns the version that this watch begins after. */
+  /** Queues the past events for `resourceVersion`, and returns the version that this watch starts after. */
   #replay(resourceVersion: string): number {
     const version = parseVersion(resourceVersion);
     if (version === 0) {

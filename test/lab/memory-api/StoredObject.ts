@@ -1,7 +1,7 @@
 import type { KubeObject, ManagedFields, ObjectMeta } from "../../../lib/kube/KubeObject.ts";
 import type { JsonObject } from "./JsonObject.ts";
 
-/** What one manager set, as the server tells it (meta/v1 ManagedFieldsEntry). */
+/** The fields that one manager set, as the server reports them (meta/v1 ManagedFieldsEntry). */
 export interface ManagedFieldsEntry extends ManagedFields {
   readonly manager: string;
   readonly operation: "Apply" | "Update";
@@ -25,7 +25,7 @@ export interface StoredObject extends KubeObject {
   readonly [field: string]: unknown;
 }
 
-/** The object with nothing but its metadata, under its own kind. */
+/** Strips the object down to its apiVersion, kind and metadata. */
 export function metadataOf({ apiVersion, kind, metadata }: StoredObject): StoredObject {
   return { apiVersion, kind, metadata };
 }

@@ -11,22 +11,22 @@ import { type LabelSelector, matchesLabelSelector } from "./selectors.ts";
 import type { StoredMeta, StoredObject } from "./StoredObject.ts";
 
 interface AdmissionRequest {
-  /** A pod that is to be created, with its defaults. */
+  /** The pod to create, with its defaults. */
   readonly pod: JsonObject;
   readonly namespace: StoredObject;
-  /** The MutatingWebhookConfigurations that there are, by name. */
+  /** All MutatingWebhookConfigurations, sorted by name. */
   readonly configurations: readonly StoredObject[];
   readonly dryRun: boolean;
   readonly signal: AbortSignal;
 }
 
-/** What may change, or refuse, a pod before it is created. */
+/** Can change or refuse a pod before it is created. */
 export interface Admission {
-  /** The pod as it is to be. Rejects with the server's ApiError. */
+  /** Resolves with the pod to store. Rejects with the server's ApiError. */
   admit(request: AdmissionRequest): Promise<JsonObject>;
 }
 
-/** The part of a MutatingWebhookConfiguration's webhook that is heeded. */
+/** The supported fields of a webhook in a MutatingWebhookConfiguration. */
 interface MutatingWebhook {
   readonly name: string;
   readonly clientConfig: { readonly url?: string; readonly caBundle?: string };
@@ -50,8 +50,8 @@ function names(list: readonly string[] | undefined, wanted: string): boolean {
 }
 
 /**
- * Whether a webhook is called when a pod of these labels is created in a namespace of those. Its matchConditions are
- * CEL and are not evaluated here: they count as met, so that it is called for more pods than on a real server.
+ * Whether a webhook applies to a new pod, given the pod's and the namespace's labels. Its matchConditions (CEL) always
+ * count as met, so it applies to more pods than on a real server.
  */
 function callsForPod(webhook: MutatingWebhook, pod: Labels, namespace: Labels): boolean {
   const { rules = [], namespaceSelector = {}, objectSelector = {} } = webhook;
@@ -77,7 +77,7 @@ interface AdmissionResponse {
   readonly status?: { readonly code?: number; readonly reason?: string; readonly message?: string };
 }
 
-/** Sends an AdmissionReview by HTTPS, trusting the webhook's caBundle alone. Rejects when there is no usable answer. */
+/** Sends an AdmissionReview over HTTPS, trusting only the webhook's caBundle. Rejects without a usable response. */
 async function postReview(
   { clientConfig }: MutatingWebhook,
   review: { readonly request: { readonly uid: string } },
@@ -123,9 +123,9 @@ const pods = { group: "", version: "v1", resource: "pods" };
 const podKind = { group: "", version: "v1", kind: "Pod" };
 
 /**
- * Calls mutating webhooks by their `clientConfig.url`, each once, in the order of names. One that is a Service can't be
- * reached from here: its failurePolicy decides. Neither matchConditions nor reinvocationPolicy are heeded, and
- * warnings get lost. With no webhook that wants the pod it does nothing at all.
+ * Calls each mutating webhook once at its `clientConfig.url`, in name order. A webhook behind a Service is unreachable
+ * from here, so its failurePolicy applies. Ignores matchConditions and reinvocationPolicy, and drops warnings. Does
+ * nothing if no webhook matches the pod.
  */
 export class WebhookAdmission implements Admission {
   readonly #clock: Clock;
@@ -159,7 +159,7 @@ export class WebhookAdmission implements Admission {
     }
   }
 
-  /** Undefined where the call failed and that is to be ignored. */
+  /** Returns undefined if the call failed and the failurePolicy ignores failures. */
   async #ask(webhook: MutatingWebhook, request: AdmissionRequest): Promise<AdmissionResponse | undefined> {
     const { timeoutSeconds = defaultTimeout, failurePolicy = "Fail", name } = webhook;
     const { signal } = request;

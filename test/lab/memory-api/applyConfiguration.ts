@@ -10,9 +10,9 @@ interface AppliedConfiguration {
 }
 
 /**
- * Server-side apply: the object with what `configuration` says, without what this manager applied before and says no
- * longer, unless another owns it too. Throws the server's 409 where another manager's field would change, unless
- * `force`: then that field is taken from it.
+ * Server-side apply. Merges `configuration` into the object. Removes fields that this manager applied before and now
+ * omits, unless another manager also owns them. Throws the server's 409 if another manager's field would change. With
+ * `force`, it takes over that field instead.
  */
 export function applyConfiguration(
   live: JsonObject | undefined,
@@ -69,7 +69,7 @@ function pathText(field: string): string {
     .join("");
 }
 
-/** `live` with all that `applied` says: maps merge, lists too where they have keys, all else is replaced. */
+/** Merges `applied` into `live`. Maps and keyed lists merge, and all other values are replaced. */
 function mergeApplied(live: unknown, applied: unknown, apiVersion: string, field = ""): unknown {
   if (isJsonObject(live) && isJsonObject(applied)) {
     const merged: Record<string, unknown> = { ...live };
@@ -101,8 +101,8 @@ function isItem(item: JsonObject, element: string): boolean {
 }
 
 /**
- * The value without the field at this path (elements as in managedFields); maps and lists that are empty then go as
- * well: undefined when nothing is left.
+ * Removes the field at this path (elements as in managedFields), and any maps and lists that become empty. Returns
+ * undefined if nothing is left.
  */
 function removeField(value: unknown, path: readonly string[]): unknown {
   const [element, ...rest] = path;

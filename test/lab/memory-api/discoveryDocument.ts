@@ -2,12 +2,12 @@ import { type ResourceType, resourceTypes } from "./resourceTypes.ts";
 
 const verbs = ["create", "delete", "get", "list", "patch", "update", "watch"];
 
-/** What `kubectl get all` means. */
+/** The resources that `kubectl get all` lists. */
 const all = new Set(["deployments", "jobs", "pods", "replicasets", "services", "statefulsets"]);
 
 const apiVersions = [...new Set(resourceTypes.map(({ apiVersion }) => apiVersion))];
 
-/** What discovery says at this path; undefined for any other. */
+/** The API discovery document at this path, or undefined if there is none. */
 export function discoveryDocument(pathname: string): unknown {
   const path = pathname.replace(/\/$/, "");
   if (path === "/api") return { kind: "APIVersions", versions: ["v1"] };

@@ -19,8 +19,8 @@ const keysByField: Readonly<Record<string, readonly string[]>> = {
 };
 
 /**
- * By which fields the items of a list are told apart when it is merged; undefined where a list is replaced whole, as
- * those of custom resources always are. The first field alone is what strategic patches go by.
+ * Returns a list's merge keys, or undefined if the list is replaced whole, which is always the case in custom
+ * resources. Strategic patches use only the first key.
  */
 export function listKeys(
   apiVersion: string,
@@ -29,7 +29,7 @@ export function listKeys(
 ): readonly string[] | undefined {
   if (apiVersion.startsWith("stellar.org/") || !items.every(isJsonObject)) return undefined;
   if (field !== "ports") return Object.hasOwn(keysByField, field) ? keysByField[field] : undefined;
-  // Those of a container and of a Service; of an EndpointSlice and a NetworkPolicy they are one value.
+  // The ports of a container or Service merge by key. The ports of an EndpointSlice or NetworkPolicy are atomic.
   if (items.length > 0 && items.every((item: JsonObject) => "containerPort" in item))
     return ["containerPort", "protocol"];
   return apiVersion === "v1" && items.every((item: JsonObject) => "port" in item)

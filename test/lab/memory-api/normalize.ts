@@ -18,7 +18,7 @@ function without(object: JsonObject, names: readonly string[]): JsonObject {
   return Object.fromEntries(kept);
 }
 
-/** As JSON leaves it, without what is null. What is frozen comes from the server, and so is in that form. */
+/** Returns the value as JSON would carry it, without nulls. Frozen values come from the server and need no change. */
 function present(value: unknown): unknown {
   if (Object.isFrozen(value)) return value;
   if (Array.isArray(value)) return value.map(present);
@@ -32,7 +32,7 @@ function present(value: unknown): unknown {
   return kept;
 }
 
-/** An object in the form in which the server keeps it: nothing null, no empty maps where it leaves them out. */
+/** Converts an object to its stored form: without nulls, and without the empty maps that the server omits. */
 export function normalize({ apiVersion, kind }: ResourceType, object: JsonObject): JsonObject {
   const { metadata, ...rest } = present(object) as JsonObject;
   const fields = without(rest, emptyMaps);
@@ -68,8 +68,8 @@ const firstStatus: Readonly<Record<string, JsonObject>> = {
 };
 
 /**
- * A new object with what the server adds before admission: a few defaults of pods, the name label of namespaces, and
- * the status that objects begin with, whatever status they were sent with.
+ * Adds the defaults that the server sets before admission: a few pod fields, a namespace's name label, and the initial
+ * status, which replaces any status in the request.
  */
 export function withDefaults({ kind, hasStatus }: ResourceType, object: JsonObject): JsonObject {
   const { status: sent, ...rest } = object;
@@ -101,8 +101,8 @@ const serverOwned: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * What a write makes of a stored object: `written` with what the server alone decides. Through a subresource only
- * `status` changes, otherwise all but it.
+ * Returns the object after a write: `written` plus the server-owned fields. A write to a subresource changes only
+ * `status`. Other writes change everything except `status`.
  */
 export function nextObject(
   type: ResourceType,
@@ -125,14 +125,14 @@ function withField(object: StoredObject, name: string, value: unknown): StoredOb
   return { ...rest, ...(value !== undefined && { [name]: value }) } as StoredObject;
 }
 
-/** What a generation counts. */
+/** The fields whose changes increase the generation. */
 function counted({ metadata: _metadata, status: _status, ...rest }: StoredObject): JsonObject {
   return rest;
 }
 
 const microTime = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{6}(Z|[+-]\d\d:\d\d)$/;
 
-/** Throws the server's 400 for a Lease whose times do not have exactly six digits of a second (meta/v1 MicroTime). */
+/** Throws the server's 400 for a Lease whose times do not have exactly six fractional digits (meta/v1 MicroTime). */
 export function assertWritable({ kind }: ResourceType, { spec }: JsonObject): void {
   if (kind !== "Lease" || !isJsonObject(spec)) return;
   for (const name of ["acquireTime", "renewTime"]) {

@@ -30,9 +30,9 @@ function mergePatch(target: unknown, patch: unknown): unknown {
 }
 
 /**
- * Strategic merge patch: maps merge, null removes, lists whose items have a key merge item by item, other lists are
- * replaced. Understood are `$patch: replace` and `$patch: delete`; `$retainKeys`, `$setElementOrder` and
- * `$deleteFromPrimitiveList`, which clients with the kind's Go types write, are passed over.
+ * Strategic merge patch: maps merge, null removes, keyed lists merge item by item, and other lists are replaced.
+ * Supports `$patch: replace` and `$patch: delete`. Ignores `$retainKeys`, `$setElementOrder` and
+ * `$deleteFromPrimitiveList`, which clients with the kind's Go types send.
  */
 function strategicPatch(target: unknown, patch: JsonObject, apiVersion: string): JsonObject {
   const { $patch: directive, ...changes } = patch;
@@ -77,7 +77,7 @@ function patchItems(
   return [...items.values()];
 }
 
-/** What a patch, other than server-side apply, makes of an object. Throws the server's refusals. */
+/** Applies any patch type except server-side apply. Throws the server's refusals. */
 export function patchObject(
   { apiVersion, custom }: ResourceType,
   object: JsonObject,

@@ -12,7 +12,7 @@ function refusal(status: number, reason: string, message: string): ApiError {
   return new ApiError({ status, reason, message });
 }
 
-/** What the server says when it refuses, with the status and the reason of a real one. */
+/** The server's errors, with the same status and reason as on a real server. */
 export const refusals = {
   notServed: () => refusal(404, "NotFound", "the server could not find the requested resource"),
   notFound: (type: Named, name: string) => refusal(404, "NotFound", `${qualified(type)} "${name}" not found`),

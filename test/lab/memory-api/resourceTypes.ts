@@ -6,19 +6,19 @@ import { refusals } from "./refusals.ts";
 export interface ResourceType {
   readonly apiVersion: string;
   readonly kind: string;
-  /** As it stands in paths. */
+  /** The resource name in URL paths. */
   readonly plural: string;
   readonly namespaced: boolean;
   readonly shortNames: readonly string[];
-  /** What names must be: a DNS label, a DNS subdomain, or anything that can stand in a path. */
+  /** The required name format: a DNS label, a DNS subdomain, or any valid path segment. */
   readonly names: "label" | "subdomain" | "segment";
-  /** `status` is written by itself only, through a subresource. */
+  /** `status` is writable only through a subresource. */
   readonly hasStatus: boolean;
-  /** `metadata.generation` counts changes of what is neither metadata nor status. */
+  /** `metadata.generation` counts changes outside metadata and status. */
   readonly hasGeneration: boolean;
   /** An update without a resourceVersion is refused. */
   readonly needsVersion: boolean;
-  /** Defined by a CustomResourceDefinition: knows no strategic merge patch. */
+  /** Defined by a CustomResourceDefinition, so it does not support strategic merge patches. */
   readonly custom: boolean;
 }
 
@@ -46,7 +46,7 @@ const rbac = "rbac.authorization.k8s.io/v1";
 
 const admission = "admissionregistration.k8s.io/v1";
 
-/** Every kind that this project touches, with what a real 1.37 server does differently for each. */
+/** Every kind that this project uses, with its specific behavior on a real 1.37 server. */
 export const resourceTypes: readonly ResourceType[] = [
   type("v1", "ConfigMap", { shortNames: ["cm"] }),
   type("v1", "Event", { shortNames: ["ev"] }),
@@ -107,16 +107,16 @@ export function findResourceType({
   throw Object.hasOwn(resourceNames, kind) ? refusals.notServed() : new UnknownKindError(kind);
 }
 
-/** What a path of the API names. */
+/** A parsed API path. */
 export interface ResourcePath {
   readonly type: ResourceType;
   readonly namespace?: string;
-  /** None: the collection. */
+  /** Absent for a collection. */
   readonly name?: string;
   readonly subresource?: string;
 }
 
-/** The other direction of lib/kube/resourcePath; undefined for what is no path of a resource that is served. */
+/** The inverse of lib/kube/resourcePath. Returns undefined unless the path names a served resource. */
 export function parseResourcePath(pathname: string): ResourcePath | undefined {
   const [root, ...segments] = pathname.split("/").slice(1).map(decodeURIComponent);
   const groupLength = root === "api" ? 1 : root === "apis" ? 2 : 0;

@@ -5,12 +5,12 @@ import { refusals } from "./refusals.ts";
 const term = /^([A-Za-z0-9.]+)(==|=|!=)(.*)$/;
 
 interface FieldSelector {
-  /** Of the one object that is asked for by its name. */
+  /** Set if the selector picks one object by name. */
   readonly name?: string;
   readonly fits: (object: KubeObject) => boolean;
 }
 
-/** What a field selector demands. Any field can be asked for, which a real server allows for a few only. */
+/** Parses a field selector. It allows any field, while a real server allows only a few. */
 export function parseFieldSelector(selector: string): FieldSelector {
   const terms = selector
     .split(",")
@@ -48,8 +48,8 @@ const equality = new RegExp(String.raw`^(${name})\s*(==|=|!=)\s*(${value})$`);
 const membership = new RegExp(String.raw`^(${name})\s+(in|notin)\s*\(([^()]*)\)$`);
 
 /**
- * What a label selector demands, as a function of an object's labels. As on a real server a key that is missing
- * satisfies `!=` and `notin`. Throws the server's 400.
+ * Parses a label selector into a predicate on labels. As on a real server, a missing key satisfies `!=` and `notin`.
+ * Throws the server's 400.
  */
 export function parseLabelSelector(selector: string): (labels: Labels) => boolean {
   const requirements = selector
@@ -93,7 +93,7 @@ export interface LabelSelector {
 
 type Expression = NonNullable<LabelSelector["matchExpressions"]>[number];
 
-/** Whether labels fit a selector as it stands in objects (meta/v1 LabelSelector). An empty one fits all. */
+/** Whether the labels match a meta/v1 LabelSelector. An empty selector matches everything. */
 export function matchesLabelSelector(
   { matchLabels = {}, matchExpressions = [] }: LabelSelector,
   labels: Readonly<Record<string, string>> = {},

@@ -4,7 +4,7 @@ import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
 import type { MemoryApi } from "./MemoryApi.ts";
 import { refusals } from "./refusals.ts";
 
-/** The Status object that tells a client of a refusal. */
+/** The Status object that reports an error to a client. */
 export function statusDocument({ status, reason, message, retryAfter }: ApiError) {
   return {
     kind: "Status",
@@ -28,13 +28,13 @@ interface WatchQuery {
   readonly signal: AbortSignal;
 }
 
-/** A watch as it goes over the wire: one line of JSON an event, an ERROR in the end where it did not end well. */
+/** A watch in wire format: one JSON line per event, and a final ERROR if the watch failed. */
 export async function* watchLines(
   api: MemoryApi,
   query: WatchQuery,
 ): AsyncGenerator<string, void, undefined> {
   const { collection, resourceVersion, timeoutSeconds, signal } = query;
-  // The client judges silence.
+  // Only the client times out a silent watch.
   const options = { resourceVersion, timeoutSeconds, maxSilence: Number.POSITIVE_INFINITY, signal };
   for await (const event of api.watch(collection, options)) {
     const line = lineOf(event, query);

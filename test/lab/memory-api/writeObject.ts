@@ -13,7 +13,7 @@ interface Named extends ResourcePath {
   readonly name: string;
 }
 
-/** What the server does at a POST, PUT, PATCH or DELETE. Rejects with its refusal. */
+/** Handles a POST, PUT, PATCH or DELETE. Rejects with the server's refusal. */
 export async function writeObject(
   api: MemoryApi,
   path: ResourcePath,

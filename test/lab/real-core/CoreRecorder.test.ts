@@ -7,7 +7,7 @@ import { eventually, patience } from "../../lib/runtime/eventually.ts";
 import { freePort } from "../stage/freePort.ts";
 import { CoreRecorder } from "./CoreRecorder.ts";
 
-describe("what stands between an agent and its Core", () => {
+describe("the proxy between an agent and its Core", () => {
   const network = new FakeNetwork();
   const make = (name: string, address: string): FakeCore =>
     new FakeCore({ clock: systemClock, network, name, address, passphrase: "p" });
@@ -31,7 +31,7 @@ describe("what stands between an agent and its Core", () => {
     await other.stop();
   });
 
-  it("hands through what Core says, status and type included", async () => {
+  it("forwards Core's response with its status and content type", async () => {
     const answer = await ask("/peers");
     assert.equal(answer.headers.get("content-type"), "application/json");
     assert.equal(await answer.text(), await (await fetch(`${core.url}/peers`)).text());
@@ -47,7 +47,7 @@ describe("what stands between an agent and its Core", () => {
     assert.deepEqual([state, ledger, authenticatedPeers], ["Synced!", 1, 0]);
   });
 
-  it("accepts a config-reload in Core's place where it is told to", async () => {
+  it("accepts a config-reload in Core's place if configured to", async () => {
     const port = await freePort();
     const accepting = new CoreRecorder({ port, corePort: core.port, acceptsReloads: true });
     await accepting.open();

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import type { CoreRequest } from "../stage/StageCore.ts";
 
-/** How a Core says that it is, as far as runs with real Cores ask. */
+/** The parts of a Core's reported state that runs with real Cores need. */
 export interface CoreSight {
   /** Empty while Core boots. */
   readonly state: string;
@@ -20,7 +20,7 @@ interface Answer {
   };
 }
 
-/** Asks `/info` of the Core at this base URL. Rejects when it does not answer in time. */
+/** Requests `/info` from the Core at this base URL. Rejects on timeout. */
 export async function askInfo(url: string, within: number): Promise<CoreSight> {
   const answer = await fetch(`${url}/info`, { signal: AbortSignal.timeout(within) });
   const { info } = (await answer.json()) as Answer;
@@ -38,9 +38,9 @@ export interface RecordedRequest extends CoreRequest {
 }
 
 interface CoreRecorderOptions {
-  /** Of 127.0.0.1, where the agent asks. */
+  /** The port on 127.0.0.1 that the agent sends requests to. */
   readonly port: number;
-  /** Where Core answers. */
+  /** Core's admin HTTP port. */
   readonly corePort: number;
   /** Accepts config-reloads in Core's place: no released Core has the command. */
   readonly acceptsReloads?: boolean;
@@ -50,9 +50,9 @@ interface CoreRecorderOptions {
 const patience = 10_000;
 
 /**
- * Stands between an agent and its Core's admin HTTP, hands everything through, and keeps what the agent asked Core to
- * do, with how Core was then. A connection is asked for in vain, with an error in Core's log, when the last `/peers`
- * that the agent saw had that peer.
+ * A proxy between an agent and its Core's admin HTTP. It forwards all requests, and records the agent's commands with
+ * Core's state at the time. A dial is redundant, and makes Core log an error, if the peer was in the last `/peers`
+ * response that the agent saw.
  */
 export class CoreRecorder {
   readonly requests: RecordedRequest[] = [];
@@ -67,14 +67,14 @@ export class CoreRecorder {
     this.#core = `http://127.0.0.1:${options.corePort}`;
   }
 
-  /** When the agent last asked for anything: milliseconds of performance.now(). */
+  /** The time of the agent's last request, in milliseconds of performance.now(). */
   get askedAt(): number {
     return this.#askedAt;
   }
 
   async open(): Promise<void> {
     const server = createServer((request, response) => {
-      // As Core that went away in the middle of an answer.
+      // Act like a Core that exits in the middle of a response.
       this.#handle(request, response).catch(() => response.destroy());
     });
     server.listen(this.#options.port, "127.0.0.1");

@@ -10,8 +10,8 @@ import { coreConfiguration, type CoreConfiguration } from "./coreConfiguration.t
 import { askInfo, CoreRecorder, type CoreSight, type RecordedRequest } from "./CoreRecorder.ts";
 
 /**
- * Makes a stopped Core forget its peers; resolves with how many it had. Since 26 they are in a database beside the main
- * one, `stellar-misc.db` (Database::getMiscDBName, v27.1.0); whichever has the table is taken.
+ * Empties a stopped Core's peer table, and resolves with the number of peers removed. Since version 26, the table is in
+ * a second database, `stellar-misc.db` (Database::getMiscDBName, v27.1.0). Uses whichever database has the table.
  */
 export async function emptyPeerTable(directory: string): Promise<number> {
   let forgotten = 0;
@@ -33,7 +33,7 @@ interface RealCoreOptions {
   readonly binary: string;
   /** For its configuration, database and log. */
   readonly directory: string;
-  /** Of 127.0.0.1: its admin HTTP, with a record of all requests. */
+  /** The port on 127.0.0.1 of the proxy that records requests to its admin HTTP. */
   readonly port: number;
   readonly configuration: CoreConfiguration;
   /** Whether config-reloads are accepted in Core's place. */
@@ -53,7 +53,7 @@ process.once("exit", () => {
   for (const child of running) child.kill("SIGKILL");
 });
 
-/** Milliseconds. Twelve at once on two busy processors take their time. */
+/** Milliseconds. Twelve Cores start slowly on two busy CPUs. */
 const startWithin = 60_000;
 
 const stopWithin = 10_000;
@@ -63,7 +63,7 @@ const file = "stellar-core.cfg";
 /** A build without spdlog writes to standard output whatever LOG_FILE_PATH says. */
 const logs = ["output", "stellar-core.log"];
 
-/** A real stellar-core as a process with its own folder. It ends with `stop`, or with this process. */
+/** A real stellar-core process with its own folder. It exits on `stop` or when this process exits. */
 export class RealCore implements StageCore {
   readonly port: number;
   readonly #options: RealCoreOptions;
@@ -93,7 +93,7 @@ export class RealCore implements StageCore {
     return core;
   }
 
-  /** Core listens for peers on all addresses, so that validators on one machine differ by their ports. */
+  /** Core listens for peers on all addresses, so validators on one machine need different ports. */
   get address(): string {
     return `${this.#options.host ?? "127.0.0.1"}:${this.peerPort}`;
   }
@@ -110,17 +110,17 @@ export class RealCore implements StageCore {
     return this.#recorder.requests;
   }
 
-  /** When the agent last asked it for anything: milliseconds of performance.now(). */
+  /** The time of the agent's last request, in milliseconds of performance.now(). */
   get askedAt(): number {
     return this.#recorder.askedAt;
   }
 
-  /** Runs, and is not made to stand still. */
+  /** True if it is running and not paused. */
   get active(): boolean {
     return this.#child !== undefined && !this.#paused;
   }
 
-  /** How often its own log complains of a dial of a peer that it had (OverlayManagerImpl::connectToImpl, v27.1.0). */
+  /** Counts Core's log errors about dialing a peer that it already had (OverlayManagerImpl::connectToImpl, v27.1.0). */
   async countVainDials(): Promise<number> {
     const { directory } = this.#options;
     const texts = await Promise.all(
@@ -129,12 +129,12 @@ export class RealCore implements StageCore {
     return texts.join().split("to a node we're already connected to").length - 1;
   }
 
-  /** Exit codes and signals with which it ended unasked. */
+  /** The exit codes and signals of its unexpected exits. */
   get crashes(): readonly string[] {
     return this.#crashes;
   }
 
-  /** How it says that it is; rejects when it does not answer. */
+  /** Returns its reported state. Rejects if it does not respond. */
   async info(within = 5_000): Promise<CoreSight> {
     return askInfo(this.#url, within);
   }
@@ -172,7 +172,7 @@ export class RealCore implements StageCore {
     await this.#recorder.open();
   }
 
-  /** As the kubelet does: SIGTERM, and SIGKILL when that was of no use. */
+  /** Sends SIGTERM, then SIGKILL if Core does not exit, as the kubelet does. */
   async stop(): Promise<void> {
     const child = this.#child;
     this.#child = undefined;
@@ -198,12 +198,12 @@ export class RealCore implements StageCore {
     this.#child?.kill("SIGCONT");
   }
 
-  /** Empties its table of peers while it is stopped; resolves with how many it had. */
+  /** Empties the stopped Core's peer table, and resolves with the number of peers removed. */
   async forgetPeers(): Promise<number> {
     return emptyPeerTable(this.#options.directory);
   }
 
-  /** Changes its configuration from its next start on. */
+  /** Changes its configuration, effective at the next start. */
   async reconfigure(change: Partial<CoreConfiguration>): Promise<void> {
     this.#configuration = { ...this.#configuration, ...change };
     await this.#configure();

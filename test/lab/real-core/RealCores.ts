@@ -11,19 +11,19 @@ export interface RealCoresOptions {
   readonly directory: string;
   /** The pods whose Cores have to agree. */
   readonly quorum: readonly string[];
-  /** How many of them in a hundred: two thirds unless told otherwise. */
+  /** The percentage of the quorum set that must agree. Defaults to two thirds. */
   readonly thresholdPercent?: number;
-  /** Ledgers whose consensus they can tell others of: 100 unless told otherwise. */
+  /** The number of ledgers whose consensus each Core can send to peers. Defaults to 100. */
   readonly remembers?: number;
-  /** Whether config-reloads are accepted in their place. */
+  /** Whether the recorder accepts config-reloads on behalf of each Core. */
   readonly acceptsReloads?: boolean;
-  /** The address of this machine at which they are listed: the loopback one unless told otherwise. */
+  /** The local address at which the Cores are listed. Defaults to loopback. */
   readonly host?: string;
 }
 
 /**
- * Real Cores of one private network on the loopback interface. They bear the test network's passphrase, as their
- * StellarNodes say, and know nobody of it.
+ * Real Cores on a private loopback network. They use testnet's passphrase to match their StellarNodes, but know no
+ * testnet peers.
  */
 export class RealCores implements StageCores<RealCore> {
   readonly #options: RealCoresOptions;
@@ -45,7 +45,7 @@ export class RealCores implements StageCores<RealCore> {
     return core;
   }
 
-  /** One that is not started yet; `passphrase`: of another network than the others'. */
+  /** Creates a Core without starting it. Set `passphrase` to put it on a different network. */
   async create(pod: string, passphrase = knownPassphrases.get("testnet") ?? ""): Promise<RealCore> {
     const { acceptsReloads = false, binary, directory, host, remembers, thresholdPercent } = this.#options;
     return RealCore.create({

@@ -17,19 +17,19 @@ it("a validator that came later trusts the quorum, which does not know it", () =
   assert.match(text, /^VALIDATORS=\["Galpha alpha", "Gbeta beta", "Ggamma gamma"\]$/m);
 });
 
-it("knows no peer, and answers on its own ports alone", () => {
+it("knows no peer, and listens only on its own ports", () => {
   const text = coreConfiguration({ identity: identity("delta"), ...rest });
   for (const line of ["KNOWN_PEERS=[]", "HTTP_PORT=1", "PUBLIC_HTTP_PORT=false", "PEER_PORT=2"])
     assert.ok(text.split("\n").includes(line), line);
 });
 
-it("asks for two thirds of the quorum, or as many as told", () => {
+it("requires two thirds of the quorum, or the given share", () => {
   const configuration = { identity: identity("alpha"), ...rest };
   assert.match(coreConfiguration(configuration), /^THRESHOLD_PERCENT=66$/m);
   assert.match(coreConfiguration({ ...configuration, thresholdPercent: 67 }), /^THRESHOLD_PERCENT=67$/m);
 });
 
-it("has as many outbound connections as told, and room for those that it prefers", () => {
+it("sets the given number of outbound connections and the preferred peers", () => {
   const preferredKeys = ["Gbeta", "Ggamma"];
   const told = coreConfiguration({ identity: identity("alpha"), ...rest, outboundSlots: 2, preferredKeys });
   assert.match(told, /^TARGET_PEER_CONNECTIONS=2$/m);

@@ -10,29 +10,29 @@ export interface CoreIdentity {
 
 export interface CoreConfiguration {
   readonly identity: CoreIdentity;
-  /** Of the quorum set. */
+  /** The members of the quorum set. */
   readonly quorum: readonly CoreIdentity[];
-  /** How many of them in a hundred must agree: two thirds unless told otherwise. Core's own default is 67. */
+  /** The percentage of the quorum set that must agree. Defaults to two thirds. Core's own default is 67. */
   readonly thresholdPercent?: number;
   readonly passphrase: string;
   readonly httpPort: number;
   readonly peerPort: number;
-  /** Ledgers whose consensus it can tell others of: 100 unless told otherwise. Core's own default is 12. */
+  /** The number of ledgers whose consensus Core can send to peers. Defaults to 100. Core's own default is 12. */
   readonly remembers?: number;
   /** Outbound connections that it keeps; Core's own default is 8. */
   readonly outboundSlots?: number;
   /** Addresses that it dials by itself. */
   readonly knownPeers?: readonly string[];
-  /** Public keys of those for whom it gives up other connections. */
+  /** The public keys of peers that Core drops other connections for. */
   readonly preferredKeys?: readonly string[];
-  /** A file, or nothing for standard output. */
+  /** Defaults to standard output. */
   readonly logFile?: string;
 }
 
 /**
- * Text of stellar-core.cfg for a validator of a private network that, unless told otherwise, knows no peer. There is
- * no history archive behind the one that Core asks for: who comes late catches up from the ledgers that peers remember,
- * about eight minutes' worth unless told otherwise.
+ * Renders stellar-core.cfg for a validator on a private network, with no known peers by default. The history archive
+ * that Core requires is only a placeholder. A late Core catches up from the ledgers that its peers remember, about
+ * eight minutes' worth by default.
  */
 export function coreConfiguration(configuration: CoreConfiguration): string {
   const { identity, quorum, passphrase, httpPort, peerPort } = configuration;
@@ -67,7 +67,7 @@ get="cp /nonexistent/{0} {1}"
 `;
 }
 
-/** A new key pair, as `stellar-core gen-seed` makes one. */
+/** Generates a key pair, as `stellar-core gen-seed` does. */
 export function makeCoreIdentity(name: string): CoreIdentity {
   const { privateKey } = generateKeyPairSync("ed25519");
   const { d = "", x = "" } = privateKey.export({ format: "jwk" });

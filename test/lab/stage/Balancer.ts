@@ -2,8 +2,8 @@ import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
 
 /**
- * What a Service is to its callers: a port of 127.0.0.1 whose new connections go to one of the backends in turn. A
- * backend that is taken out keeps the connections that it has, as behind kube-proxy.
+ * Stands in for a Service: a port on 127.0.0.1 that sends new connections to the backends in turn. A removed backend
+ * keeps its existing connections, as with kube-proxy.
  */
 export class Balancer {
   readonly #server: Server;

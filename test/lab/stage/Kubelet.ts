@@ -79,9 +79,9 @@ export class RunningAgent {
 }
 
 /**
- * Plays the kubelet of one node for injected pods: resolves the container's environment, asks for the pod-bound token,
- * mounts the ConfigMap of the pod's namespace by `..data` swaps after `syncDelay`, and runs the agent's bundle.
- * Pods with no agent are left alone. A process that ended stays so until `restart`.
+ * Simulates one node's kubelet for injected pods. It resolves the container's environment, requests the pod-bound
+ * token, mounts the ConfigMap of the pod's namespace by `..data` swaps after `syncDelay`, and runs the agent's bundle.
+ * It ignores pods without an agent. A process that exits stays down until `restart`.
  */
 export class Kubelet {
   readonly agents = new Map<string, RunningAgent>();
@@ -152,7 +152,7 @@ export class Kubelet {
     const environment: Record<string, string> = {
       ...this.#environment(pod, container),
       KUBECONFIG: kubeconfig,
-      // Real Cores share this machine; what the webhook injects never allows it.
+      // Real Cores share this machine. The webhook never injects this setting.
       ...(this.#options.podIp(name).startsWith("127.") && { LOOPBACK_PEERS: "true" }),
       PEERS_DIR: mount.directory,
     };
@@ -190,7 +190,7 @@ export class Kubelet {
   }
 }
 
-/** `api`: as the cluster's administrator. */
+/** `api` needs administrator access. */
 interface KubeletOptions extends MountedListsOptions {
   /** How agents reach the API server: its address and its CA's PEM. */
   readonly url: string | ((pod: string) => Promise<string>);

@@ -10,9 +10,9 @@ import type { StageCore } from "./StageCore.ts";
 import { TcpProxy } from "./TcpProxy.ts";
 
 export interface LinkedStageOptions extends StageOptions<StageCore> {
-  /** Of the cluster. */
+  /** The cluster's name. */
   readonly name: string;
-  /** Others reach its API server this way. */
+  /** Other clusters reach its API server through this proxy. */
   readonly way: TcpProxy;
 }
 
@@ -35,13 +35,13 @@ export class LinkedStage extends Stage {
     return stage;
   }
 
-  /** `address`: one that can be reached from outside. */
+  /** `address` must be reachable from outside the cluster. */
   async addValidator(name: string, address?: string): Promise<void> {
     const own = address === undefined ? {} : { [annotations.advertiseAddress]: address };
     await this.#addNode("Validator", name, own);
   }
 
-  /** A server whose Core is no validator. */
+  /** Adds a server whose Core is not a validator. */
   async addHorizon(name: string): Promise<void> {
     await this.#addNode("Horizon", name, {});
   }
@@ -54,7 +54,7 @@ export class LinkedStage extends Stage {
     await this.api.create<KubeObject>(node, this);
   }
 
-  /** What `kubectl stellar-peers link` prints for the cluster `reader`. */
+  /** The output of `kubectl stellar-peers link` for the cluster `reader`. */
   async link(reader: string, options: readonly string[] = []): Promise<string> {
     const terminal = new RecordedTerminal();
     const cluster = ["--kubeconfig", this.plane.kubeconfig, "--name", this.name, "--server", this.way.url];
@@ -67,14 +67,14 @@ export class LinkedStage extends Stage {
     await applyLink(this.api, await other.link(this.name, options));
   }
 
-  /** Names in the list, with their clusters unless it is this one. */
+  /** The names in the list. Peers from other clusters have their cluster as a prefix. */
   async listed(): Promise<readonly string[]> {
     const { data = {} } = await this.configMap();
     const peers = JSON.parse(data["peers.json"] ?? "[]") as readonly Peer[];
     return peers.map(({ cluster, name }) => (cluster === undefined ? name : `${cluster}/${name}`)).sort();
   }
 
-  /** What the webhook says of its link to this cluster. */
+  /** The status that the webhook reports for its link to `cluster`. */
   async linkTo(cluster: string): Promise<LinkStatus | undefined> {
     const [webhook] = this.webhooks.values();
     const response = await fetch(`${webhook?.probeUrl}/links`);

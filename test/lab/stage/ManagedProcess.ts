@@ -4,7 +4,7 @@ import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import { loopbackOnly } from "./loopbackOnly.ts";
 
-/** A line of a program's log, as parsed; `event` and `msg` are empty where a line is no JSON. */
+/** A parsed log line. If the line is not JSON, `event` is empty and `msg` is the raw text. */
 export interface LogLine {
   readonly event: string;
   readonly msg: string;
@@ -17,15 +17,15 @@ export interface ProcessExit {
 }
 
 export interface ProcessCircumstances {
-  /** Nothing that it writes to standard output finds a place. */
+  /** All writes to standard output fail, as on a full disk. */
   readonly diskIsFull?: boolean;
   /** Milliseconds by which its wall clock is off. */
   readonly clockOffset?: number;
-  /** Node's, in the place of --enable-source-maps, which costs memory. */
+  /** Node flags to use instead of --enable-source-maps, which costs memory. */
   readonly flags?: readonly string[];
-  /** What its image sets. */
+  /** The variables that its image sets. */
   readonly environment?: Readonly<Record<string, string>>;
-  /** The file of a cgroup that takes in who writes to it: the process is in it from its first byte on. */
+  /** The cgroup.procs file of a cgroup. The process joins before the program starts, so all its memory counts. */
   readonly cgroup?: string;
 }
 
@@ -36,8 +36,8 @@ function entering(cgroup: string | undefined, command: readonly string[]): reado
 }
 
 /**
- * Whether this process ends well when its terminal says so. It then stops the others itself, and they need a process
- * group of their own, which the terminal's signals don't reach: a second signal would end them at once.
+ * Whether this process shuts down gracefully on terminal signals. If so, it stops its children itself. They then need
+ * their own process group, which terminal signals don't reach, because a second signal would kill them immediately.
  */
 function handlesTerminal(): boolean {
   return process.listenerCount("SIGINT") > 0 && process.listenerCount("SIGHUP") > 0;
@@ -133,7 +133,7 @@ export class ManagedProcess {
     this.#child.kill(signal);
   }
 
-  /** SIGTERM, and SIGKILL to what has not ended after five seconds. */
+  /** Sends SIGTERM, then SIGKILL if the process has not exited after five seconds. */
   async stop(): Promise<ProcessExit> {
     this.kill("SIGTERM");
     const timer = setTimeout(() => this.kill("SIGKILL"), 5000);

@@ -16,7 +16,7 @@ const versions = [
 
 type Files = (typeof versions)[number]["files"];
 
-/** A cgroup with a memory limit, such as a container has one. What is beyond the limit ends as OOMKilled does. */
+/** A cgroup with a memory limit, like a container's. A process that exceeds the limit is OOM-killed. */
 export class MemoryGroup {
   readonly #directory: string;
   readonly #files: Files;
@@ -26,7 +26,7 @@ export class MemoryGroup {
     this.#files = files;
   }
 
-  /** Undefined where none can be made: it takes root, and a memory controller. */
+  /** Returns undefined if it can't create a cgroup, which requires root and a memory controller. */
   static async open(name: string, limit: number): Promise<MemoryGroup | undefined> {
     for (const { root, files } of versions) {
       const directory = join(root, `${name}-${process.pid}`);
@@ -42,32 +42,29 @@ export class MemoryGroup {
     return undefined;
   }
 
-  /** A process that writes its id here is in. */
+  /** A process joins the cgroup by writing its PID to this file. */
   get members(): string {
     return join(this.#directory, "cgroup.procs");
   }
 
-  /** The most bytes that it was charged so far; page cache counts, too, and gives way when others need the room. */
+  /** Peak usage in bytes. It includes page cache, which the kernel reclaims under memory pressure. */
   async peak(): Promise<number> {
     return Number(await readFile(join(this.#directory, this.#files.peak), "utf8"));
   }
 
-  /** How many processes were ended for want of memory. */
+  /** The number of OOM kills. */
   async kills(): Promise<number> {
     const text = await readFile(join(this.#directory, this.#files.kills), "utf8");
     return Number(/^oom_kill (\d+)$/m.exec(text)?.[1] ?? Number.NaN);
   }
 
-  /** Once its members have ended. */
+  /** Removes the cgroup. Its processes must have exited. */
   async close(): Promise<void> {
     await rmdir(this.#directory);
   }
 }
 
-/**
- * The most bytes that a process has taken: as its cgroup is charged, or else as it was resident, which counts Node's
- * code, too.
- */
+/** A process's peak memory in bytes: its cgroup's peak usage, or else its peak RSS, which includes Node's code. */
 export async function peakMemory(process: ManagedProcess, group: MemoryGroup | undefined): Promise<number> {
   if (group) return group.peak();
   const status = await readFile(`/proc/${process.pid}/status`, "utf8");

@@ -13,7 +13,7 @@ interface ConfigMap extends KubeObject {
 
 export interface MountedListsOptions {
   readonly api: KubeApi;
-  /** Of the ConfigMap. */
+  /** The ConfigMap's namespace. */
   readonly namespace: string;
   /** Milliseconds from a change of the ConfigMap to the swap of the mounted files; 60 to 90 s on a real node. */
   readonly syncDelay: number;

@@ -20,7 +20,7 @@ interface Service extends KubeObject {
   readonly spec?: { readonly selector?: Readonly<Record<string, string>> };
 }
 
-/** What one validator's pod is given: an address in the cluster, and the local ports that stand for its containers. */
+/** A validator pod's cluster address, and the local ports that stand in for its containers. */
 export interface PodPlace {
   readonly ip: string;
   readonly peerPort: number;
@@ -124,7 +124,7 @@ export class Operator {
             "app.kubernetes.io/managed-by": "stellar-operator",
             [labels.nodeType]: node.spec.nodeType,
             [labels.network]: node.spec.network.toLowerCase(),
-            // People set it on pods with other Cores.
+            // Users set this label on pods whose Core is not a validator.
             ...(node.spec.nodeType !== "Validator" && { [labels.injection]: "enabled" }),
           },
           annotations: {
@@ -151,7 +151,7 @@ export class Operator {
     );
   }
 
-  /** One for each pod: here, they share a host, and each Core has a port of its own. */
+  /** Each pod gets its own slice, because the pods share a host and each Core has a different port. */
   async #createSlice(
     service: Service,
     { name: pod = "", uid }: KubeObject["metadata"],

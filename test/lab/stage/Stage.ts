@@ -29,22 +29,22 @@ interface Lease extends KubeObject {
 export interface StageOptions<Core extends StageCore> {
   readonly plane: Plane;
   readonly cores: StageCores<Core>;
-  /** Of the validators. */
+  /** The validators' namespace. */
   readonly namespace: string;
-  /** Of that namespace, besides the one that enables it. */
+  /** Labels for that namespace, in addition to the label that enables it. */
   readonly namespaceLabels?: Readonly<Record<string, string>>;
   /** Folder of the bundles. */
   readonly dist: string;
   /** For logs, tokens and mounted files. */
   readonly directory: string;
-  /** Pods of the webhook; one unless told otherwise. */
+  /** The names of the webhook's pods. Defaults to one pod. */
   readonly replicas?: readonly string[];
   readonly onLine?: (program: string, line: LogLine) => void;
 }
 
 /**
- * The whole system on one machine: webhook and agents as real processes on a control plane, with stand-ins for what
- * only a cluster has: the operator, the endpoint slice controller and the kubelet. Core is a fake one or a real one.
+ * The whole system on one machine. The webhook and the agents run as real processes against a control plane, with
+ * stand-ins for the operator, the endpoint slice controller and the kubelet. Core can be fake or real.
  */
 export class Stage<Core extends StageCore = StageCore> {
   readonly plane: Plane;
@@ -110,7 +110,7 @@ export class Stage<Core extends StageCore = StageCore> {
       this.#loops.push(loop.run(this.signal).catch((error: unknown) => this.#onLoopEnd(error)));
   }
 
-  /** Starts a replica of the webhook in this pod, also in the place of one that has ended. */
+  /** Starts a webhook replica in this pod. It can replace a replica that has exited. */
   async startWebhook(pod: string): Promise<void> {
     const { directory, dist, onLine, plane } = this.#options;
     const { url } = await this.#line(pod);
@@ -225,7 +225,7 @@ export class Stage<Core extends StageCore = StageCore> {
     return containers.some(({ name }) => name === names.container);
   }
 
-  /** To how many of these. */
+  /** Counts how many of `pods` this pod's Core is connected to. */
   async #connected(pod: string, pods: readonly string[]): Promise<number> {
     const connected = new Set(await this.core(pod).connected());
     return pods.filter((other) => other !== pod && connected.has(this.core(other).address)).length;

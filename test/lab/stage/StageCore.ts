@@ -9,7 +9,7 @@ export interface CoreRequest {
   /** Path and query. */
   readonly target: string;
   readonly state: string;
-  /** Its number. */
+  /** The ledger number. */
   readonly ledger: number;
   /** Seconds. */
   readonly ledgerAgeSeconds: number;
@@ -18,13 +18,13 @@ export interface CoreRequest {
   readonly complaint?: string;
 }
 
-/** One validator's Core on a Stage, a fake one or a real one. */
+/** A validator's fake or real Core on a Stage. */
 export interface StageCore {
   /** `ip:port` for peers. */
   readonly address: string;
-  /** Of the admin HTTP, on 127.0.0.1. */
+  /** The admin HTTP port on 127.0.0.1. */
   readonly port: number;
-  /** At least those for a config-reload and for a connection. */
+  /** Includes at least the config-reload and connect requests. */
   readonly requests: readonly CoreRequest[];
   /** Addresses of the peers that it has authenticated, from either side; none while it is stopped. */
   connected(): Promise<readonly string[]>;
@@ -34,7 +34,7 @@ export interface StageCore {
 
 /** Makes the Cores of one network. */
 export interface StageCores<Core extends StageCore> {
-  /** One for this pod, started. */
+  /** Creates and starts a Core for this pod. */
   make(pod: string): Promise<Core>;
 }
 

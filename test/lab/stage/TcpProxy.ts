@@ -3,17 +3,17 @@ import { type AddressInfo, connect, createServer, type Server, type Socket } fro
 import { systemClock } from "../../../lib/runtime/Clock.ts";
 
 /**
- * Stands between clients and one server, so that the line can be cut: `cut` breaks every connection and refuses new
- * ones, `hang` keeps them and lets nothing through, `slow` lets every chunk wait, `mend` ends all three. `halfClose`
- * ends one direction of each connection, `lose` lets nothing more through some. Bytes pass unread, TLS stays end to
- * end.
+ * A proxy that injects network faults between clients and one server. `cut` breaks all connections and refuses new
+ * ones, `hang` keeps them open but forwards nothing, `slow` delays every chunk, and `mend` undoes all three.
+ * `halfClose` closes one direction of a connection, and `lose` stops forwarding on some connections. The proxy does not
+ * inspect the bytes, so TLS stays end to end.
  */
 export class TcpProxy {
   readonly #target: URL;
   readonly #server: Server;
   readonly #sockets = new Set<Socket>();
   readonly #lost = new WeakSet<Socket>();
-  /** Bytes that clients have got. */
+  /** Bytes sent to clients. */
   answered = 0;
   #state: "open" | "cut" | "hung" = "open";
   #delay = 0;
@@ -48,12 +48,12 @@ export class TcpProxy {
     this.#delay = milliseconds;
   }
 
-  /** The sockets that `which` picks say that they have nothing more to say. */
+  /** Closes the sending side of the sockets that `which` picks. */
   halfClose(which: () => boolean): void {
     for (const socket of this.#sockets) if (which()) socket.end();
   }
 
-  /** Nothing more gets through the connections whose sockets `which` picks, and neither side is told. */
+  /** Silently stops forwarding on the connections whose sockets `which` picks. */
   lose(which: () => boolean): void {
     for (const socket of this.#sockets) {
       if (!which()) continue;
@@ -95,7 +95,7 @@ export class TcpProxy {
         const pass = (): void => {
           if (!to.write(chunk)) from.pause();
         };
-        // What was held up keeps its place.
+        // Delayed chunks stay in order.
         before = before.then(() => this.#wait()).then(pass);
       });
       to.on("drain", () => {

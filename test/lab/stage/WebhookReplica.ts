@@ -30,7 +30,7 @@ interface DeployedEnvironment {
   readonly environment: Readonly<Record<string, string>>;
 }
 
-/** What the chart's Deployment `name` tells the webhook in its pod `pod`. */
+/** The environment that the chart's Deployment `name` gives the webhook in `pod`. */
 async function readDeployedEnvironment(
   api: Pick<KubeApi, "get">,
   { namespace, name, pod }: { readonly namespace: string; readonly name: string; readonly pod: string },
@@ -51,7 +51,7 @@ async function readDeployedEnvironment(
 
 export interface WebhookPlace {
   readonly plane: Plane;
-  /** Of the API server, where that is not the plane's own. */
+  /** The API server's URL. Defaults to the plane's URL. */
   readonly url?: string;
   readonly namespace: string;
   readonly directory: string;
@@ -62,10 +62,7 @@ export interface WebhookPlace {
   readonly drainDelay?: string;
 }
 
-/**
- * Free ports of 127.0.0.1, and the environment with which the webhook's bundle runs there as the chart's Deployment
- * says.
- */
+/** Picks free ports on 127.0.0.1, and adapts the environment of the chart's Deployment to run the webhook there. */
 export async function prepareWebhook(place: WebhookPlace) {
   const { plane, namespace, directory, drainDelay = "0s", url = plane.url } = place;
   const { fullname = "stellar-peer-discovery", pod = `${fullname}-0` } = place;
@@ -88,8 +85,8 @@ export async function prepareWebhook(place: WebhookPlace) {
 }
 
 /**
- * The webhook's bundle as a process, told what the chart's Deployment tells its pods, with the rights of the chart's
- * service account. The chart's webhook configuration is made to call it on loopback.
+ * Runs the webhook's bundle as a process, with the settings of the chart's Deployment and the permissions of its
+ * service account. Points the chart's webhook configuration at the process on loopback.
  */
 export class WebhookReplica {
   readonly process: ManagedProcess;
@@ -106,7 +103,7 @@ export class WebhookReplica {
   static async start(
     options: WebhookPlace & {
       readonly program: string;
-      /** True unless something stands between: the webhook configuration is made to call this one. */
+      /** Whether to point the webhook configuration at this replica. Set it to false behind a proxy. */
       readonly called?: boolean;
       readonly onLine?: (line: LogLine) => void;
       readonly circumstances?: ProcessCircumstances;
@@ -135,7 +132,7 @@ export class WebhookReplica {
     }
   }
 
-  /** No Service has an address here: the API server is told the process's own. */
+  /** Points the API server at the process's address, because Services have no address here. */
   static async call(plane: Plane, fullname: string, port: number): Promise<void> {
     const signal = AbortSignal.timeout(10_000);
     const url = `https://127.0.0.1:${port}/mutate`;

@@ -1,13 +1,13 @@
 import { once } from "node:events";
 import { createServer } from "node:net";
 
-/** Below the ports that the kernel gives to outgoing connections: 32768 and above, unless a machine says otherwise. */
+/** Below the kernel's ephemeral ports, which start at 32768 by default. */
 const [lowest, highest] = [12_000, 31_999];
 const taken = new Set<number>();
 
 /**
- * A port of this machine that nobody listens on, a different one each time. No outgoing connection takes it before its
- * server listens there, or while the server is stopped.
+ * Returns a different free local port on each call. No outgoing connection can take the port before its server listens,
+ * or while the server is stopped.
  */
 export async function freePort(): Promise<number> {
   for (;;) {

@@ -13,32 +13,32 @@ import { MemoryApi } from "../memory-api/MemoryApi.ts";
 import { MemoryApiServer } from "../memory-api/MemoryApiServer.ts";
 import { tokenConnection } from "../tokenConnection.ts";
 
-/** A control plane to play the main job on: the in-memory one or the real kube-apiserver. */
+/** A control plane to run the main job on: the in-memory server or a real kube-apiserver. */
 export interface Plane {
   readonly kind: "memory" | "real";
-  /** What adds agents to pods: the chart's value. */
+  /** The chart value that selects how agents are added to pods. */
   readonly injection: "webhook" | "policy";
-  /** As the cluster's administrator. */
+  /** A client with administrator access. */
   readonly api: KubeApi;
   readonly url: string;
   /** PEM. */
   readonly ca: string;
-  /** A kubeconfig file of the administrator, for people. */
+  /** The administrator's kubeconfig file, for manual use. */
   readonly kubeconfig: string;
-  /** Folder of kubectl and helm, where there is one. */
+  /** The folder with kubectl and helm, if any. */
   readonly tools?: string;
-  /** Puts the chart's objects on it, as `helm install` does, in this namespace. */
+  /** Creates the chart's objects in this namespace, as `helm install` does. */
   readonly installChart: (namespace: string) => Promise<void>;
   readonly close: () => Promise<void>;
 }
 
 interface RealPlaneOptions {
-  /** What all calls by `api` go through. */
+  /** Wraps all calls through `api`. */
   readonly intercept?: (api: KubeApi) => KubeApi;
   readonly injection?: Plane["injection"];
   /** `path=value`, as `--set` takes it. */
   readonly values?: readonly string[];
-  /** Ends what was started for this. */
+  /** Stops anything that was started for this plane. */
   readonly close?: () => Promise<void>;
 }
 
@@ -150,7 +150,7 @@ export class MemoryPlane implements Plane {
     await this.api.create({ apiVersion: "v1", kind: "Namespace", metadata: { name: namespace } }, { signal });
     for (const document of parseAllDocuments(await readFile(this.#options.rendered, "utf8"))) {
       const object = document.toJS() as KubeObject | null;
-      // Helm creates hooks when their time comes, which is not at installation.
+      // Helm creates these hooks later, not at installation.
       if (object && !object.metadata.annotations?.["helm.sh/hook"]) await this.api.create(object, { signal });
     }
     await this.#options.prepare?.(this.api);

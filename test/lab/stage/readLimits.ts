@@ -11,7 +11,7 @@ interface Values {
   readonly agent: { readonly resources: { readonly limits: { readonly memory: string } } };
 }
 
-/** Node's flags and the environment, as an image has them. */
+/** The Node flags and environment that an image sets. */
 interface ImageSettings {
   readonly flags: readonly string[];
   readonly environment: Readonly<Record<string, string>>;
@@ -38,7 +38,7 @@ export async function readLimits(program: "agent" | "webhook"): Promise<Containe
 
 const share = "--max-old-space-size-percentage=";
 
-/** Those of the webhook's image, with the heap's share of the chart's memory limit in megabytes. */
+/** The webhook image's settings, with the heap's share of the chart's memory limit converted to megabytes. */
 export async function readWebhookImage(): Promise<ImageSettings> {
   const { flags, environment, memory } = await readLimits("webhook");
   const sized = flags.map((flag) => {

@@ -1,6 +1,6 @@
 /**
- * Loaded before a program: its wall clock is off by CLOCK_OFFSET milliseconds. The monotonic clock and timers are the
- * machine's, and so is the time by which OpenSSL judges certificates.
+ * Preload this module to shift a program's wall clock by CLOCK_OFFSET milliseconds. It does not affect the monotonic
+ * clock, timers, or the time that OpenSSL uses to verify certificates.
  */
 const offset = Number(process.env["CLOCK_OFFSET"] ?? 0);
 

@@ -13,7 +13,7 @@ const note = (text: string, namespace = "default"): EventNote => ({
   note: text,
 });
 
-/** A recorder in a time of its own, and how many Events it has written in each namespace. */
+/** A recorder in virtual time, and the number of Events that it has written in each namespace. */
 function open() {
   const clock = new VirtualClock();
   const written = new Map<string, number>();

@@ -42,7 +42,7 @@ describe("HttpKubeApi with a failing server", { skip: control.skip, timeout: 240
     return { proxy, line, api };
   }
 
-  /** What a call fails with. */
+  /** Returns the error that a call fails with. */
   async function failure(work: Promise<unknown>): Promise<ApiError> {
     const error = await work.then(
       () => assert.fail("it did not fail"),
@@ -107,7 +107,7 @@ describe("HttpKubeApi with a failing server", { skip: control.skip, timeout: 240
     const { proxy, api } = await open({ http1: true });
     for (let call = 0; call < 40; call += 1) await api.get(system, { signal });
     assert.equal((await watchEnd(api, "")).reason, "closed");
-    // One to learn that there is no HTTP/2, one that is kept.
+    // The first connection finds that HTTP/2 is unavailable, and the second is reused.
     assert.ok(proxy.handshakes <= 2, `${proxy.handshakes} handshakes`);
   });
 
@@ -129,7 +129,7 @@ describe("HttpKubeApi with a failing server", { skip: control.skip, timeout: 240
 
   it("treats the real server's 410 as an expired version, before and within a watch", async () => {
     const { proxy, api } = await open();
-    // Its cache of this kind begins when the kind was defined, long after version 1.
+    // The watch cache for this kind starts when the kind was defined, long after version 1.
     const nodes = { apiVersion: "stellar.org/v1alpha1", kind: "StellarNode" };
     assert.equal((await watchEnd(api, "1", 30_000, nodes)).reason, "expired");
     proxy.fault = () => ({
@@ -141,7 +141,7 @@ describe("HttpKubeApi with a failing server", { skip: control.skip, timeout: 240
 
   it("restarts a list whose version expires between two pages, up to three attempts", async () => {
     const { proxy, api } = await open();
-    // A collection of this test alone: other files create namespaces while this one reads.
+    // Use a private collection, because other test files create namespaces while this test reads.
     const namespace = await control.namespace("pages");
     const maps = { apiVersion: "v1", kind: "ConfigMap", namespace };
     const names = ["a", "b", "c", "d", "e"];

@@ -155,7 +155,7 @@ describe("LeaderElector on a real API server", { skip: control.skip, timeout: 24
   });
 
   it("one of two hundred leads, and the Lease does not grow", async () => {
-    // A server lets some hundred requests, watches among them, share one connection.
+    // A server allows a few hundred concurrent requests per connection, including watches.
     const apis = Array.from(
       { length: 10 },
       () => new HttpKubeApi({ connection: control.adminConnection, clock }),

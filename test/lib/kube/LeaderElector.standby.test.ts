@@ -34,7 +34,7 @@ function write(spec: LeaseSpec, labels: Readonly<Record<string, string>> = {}): 
 const steadyClock = (): number => clock.monotonic();
 let leaderClock = steadyClock;
 
-/** As a leader elsewhere does. */
+/** Renews the Lease as another leader would. */
 function renew(holder: string, leaseTransitions = 1): void {
   const renewTime = microTime(leaderClock());
   write({ holderIdentity: holder, leaseDurationSeconds: 15, leaseTransitions, renewTime });
@@ -53,7 +53,7 @@ function candidate(identity: string, options: Partial<CandidateOptions> = {}): C
   return made;
 }
 
-/** Looks in the middle of each minute unless told otherwise. */
+/** By default, a standby reads the Lease in the middle of each minute. */
 function standby(identity: string, options: Partial<CandidateOptions> = {}): Candidate {
   return candidate(identity, { stands: () => false, ...options });
 }
@@ -67,7 +67,7 @@ function stored(): LeaseSpec | undefined {
   return lease?.spec;
 }
 
-/** Numbers in this order, then the last one for good. */
+/** Returns the numbers in order, then repeats the last number forever. */
 function drawn(...numbers: readonly number[]): { readonly next: () => number } {
   let index = 0;
   return { next: () => numbers[Math.min(index++, numbers.length - 1)] ?? 0 };
@@ -80,7 +80,7 @@ async function end(): Promise<void> {
   await ending;
 }
 
-/** A standby, and how long it takes from now until it leads, in milliseconds; infinite: longer than two minutes. */
+/** A standby, and a function that measures the milliseconds until it leads (Infinity if over two minutes). */
 function timed(options: Partial<CandidateOptions> = {}): {
   readonly one: Candidate;
   readonly takeOver: () => Promise<number>;
@@ -148,9 +148,9 @@ describe("LeaderElector on standby", () => {
       worst.after = Math.max(worst.after, after);
       await end();
     });
-    // The last renewal comes a millisecond after the first look of a pair, and the jitter is the longest.
+    // The last renewal comes a millisecond after the first of two reads, and the jitter is at its maximum.
     const slowest: [number, number, number] = [0.5, 1 - Number.EPSILON, minute / 2 + 1];
-    // The last renewal is recent enough to spare a second look.
+    // The last renewal is recent enough to skip the second read.
     const spared: [number, number, number] = [0.5, 0.5, 1.5 * minute - 7_000];
     await fc.assert(property, { numRuns: 60, examples: [slowest, spared] });
     assert.ok(worst.after > 75_000, `${worst.after} ms is the worst that was seen`);

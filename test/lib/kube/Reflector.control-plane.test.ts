@@ -12,11 +12,11 @@ import type { Fault } from "./http/FaultyProxy.ts";
 const control = await useControlPlane(import.meta.url);
 let scenes = 0;
 
-/** A reflector of the ConfigMaps of its own namespace, which has one, and its way to the server, which can fail. */
+/** A reflector on a dedicated namespace with one ConfigMap. It reaches the server through a proxy that can fail. */
 class Scene {
   readonly proxy: FaultyProxy;
   readonly reflector: Reflector<KubeObject>;
-  /** The fewest objects that were ever shown at a change. */
+  /** The fewest objects that the reflector held at any change. */
   smallest = Infinity;
   readonly said: string[] = [];
   readonly #namespace: string;
@@ -68,7 +68,7 @@ class Scene {
     return eventually(`the reflector shows ${key}`, patience, () => this.reflector.items().has(key));
   }
 
-  /** Whole lists, not looks at the version alone. */
+  /** Counts watches or full lists. Requests for only the version don't count. */
   asked(what: "list" | "watch"): number {
     return this.proxy.requests.filter(({ path }) => {
       const isWatch = path.includes("watch=true");
@@ -76,7 +76,7 @@ class Scene {
     }).length;
   }
 
-  /** Meets every request from now on, beginning with a connection that is cut. */
+  /** Cuts the connection and applies the fault to all later requests. */
   fail(fault: Fault): void {
     this.proxy.fault = () => fault;
     this.proxy.cut();
@@ -91,7 +91,7 @@ class Scene {
   }
 }
 
-// At a time: they wait most of it.
+// Run the tests concurrently, because they mostly wait.
 const options = { skip: control.skip, timeout: 240_000, concurrency: true };
 
 describe("Reflector on a real API server that is hard to reach", options, () => {

@@ -18,7 +18,7 @@ type Step = { readonly after?: number } & (
   | { readonly end: WatchEnd }
 );
 
-/** An API that answers lists and watches as a script says; a watch without a script runs its term and ends. */
+/** An API with scripted lists and watches. A watch without a script runs until its timeout. */
 export class ScriptedApi implements Pick<KubeApi, "list" | "watch"> {
   readonly lists: { readonly at: number; readonly options: ListOptions }[] = [];
   readonly watches: {
@@ -26,9 +26,9 @@ export class ScriptedApi implements Pick<KubeApi, "list" | "watch"> {
     readonly collection: Collection;
     readonly options: WatchOptions;
   }[] = [];
-  /** Of the collection, or the answer to a look at it; `""` can't be compared. */
+  /** The collection's version, or the error that a request for it gets. `""` can't be compared. */
   version: string | ApiError = "";
-  /** The last one stays. */
+  /** The last response repeats. */
   readonly listAnswers: Answer[] = [];
   readonly watchScripts: (readonly Step[])[] = [];
   readonly #clock: Clock;
@@ -38,7 +38,7 @@ export class ScriptedApi implements Pick<KubeApi, "list" | "watch"> {
   }
 
   async list<T extends KubeObject>(_collection: Collection, options: ListOptions): Promise<KubeList<T>> {
-    // A look at the version alone, which no script is about.
+    // A request for only the version does not use the script.
     if (options.limit === 1) {
       if (this.version instanceof Error) throw this.version;
       return { resourceVersion: this.version, items: [] };

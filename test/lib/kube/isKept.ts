@@ -1,10 +1,10 @@
 import type { KeptValue } from "../../../lib/kube/ObjectFilter.ts";
 
-/** True when a field at this path, as recordReads has it, is kept. */
+/** True if the field at this path (in the format of recordReads) is kept. */
 export function isKept(path: string, tree: KeptValue | undefined): boolean {
   let kept = tree;
   for (let rest = path.replaceAll("[]", ""); rest !== "" && kept !== undefined;) {
-    // A label's name has dots, and is the last.
+    // A label name contains dots, and is the last element of the path.
     if (kept === true || typeof kept === "function" || Object.hasOwn(kept, rest)) return true;
     const [field = ""] = rest.split(".");
     kept = kept[field];

@@ -23,7 +23,7 @@ const allCases = [
   admissionCases,
 ];
 
-/** What every KubeApi must do alike. The real server is the measure: where another differs, that one is wrong. */
+/** The behavior that every KubeApi must share. The real server is the reference: any API that differs is wrong. */
 export function kubeApiConformance(
   name: string,
   open: () => Promise<ConformanceTarget>,

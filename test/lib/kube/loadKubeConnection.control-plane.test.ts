@@ -22,7 +22,7 @@ describe("a pod's account", { skip: control.skip, timeout: 240_000 }, () => {
 
   const mount = async (file: "token" | "ca.crt", text: string): Promise<void> =>
     writeFile(join(directory, file), text);
-  /** Of one call: its status, 200 when it worked. */
+  /** Makes one call and returns its status, 200 on success. */
   const call = async (): Promise<number> => {
     try {
       await api.get(system, { signal });
@@ -32,7 +32,7 @@ describe("a pod's account", { skip: control.skip, timeout: 240_000 }, () => {
       return error.status;
     }
   };
-  /** A real token of another account, which the server knows and gives no rights. */
+  /** A valid token for another account, which has no permissions. */
   const otherToken = async (): Promise<string> =>
     (await control.kubectl(["create", "token", "default", "-n", await control.namespace("other")])).trim();
 

@@ -1,6 +1,6 @@
 /**
- * A candidate in a process of its own, for tests that pause or kill it: `node main.ts NAMESPACE IDENTITY`, with
- * KUBECONFIG. Prints `leads EPOCH` when it leads, and `ended` when its work is told to stop.
+ * Runs a candidate in its own process, for tests that pause or kill it: `node main.ts NAMESPACE IDENTITY`, with
+ * KUBECONFIG. Prints `leads EPOCH` when it leads, and `ended` when its work is aborted.
  */
 import { HttpKubeApi } from "../../../lib/kube/http/HttpKubeApi.ts";
 import { loadKubeConnection } from "../../../lib/kube/loadKubeConnection.ts";

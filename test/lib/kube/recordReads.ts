@@ -1,6 +1,6 @@
 /**
- * The value, seen through a proxy that notes the path of each field that is read, `[]` being the items of a list. So a
- * test learns what a function reads of an object.
+ * Wraps the value in a proxy that records the path of each field read, so a test can see which fields a function uses.
+ * `[]` stands for the items of a list.
  */
 export function recordReads<T>(value: T, paths: Set<string>, path = ""): T {
   if (typeof value !== "object" || value === null) return value;

@@ -3,7 +3,7 @@ import { describe, it } from "node:test";
 import * as fc from "fast-check";
 import { JsonValueCounter } from "../../../lib/runtime/JsonValueCounter.ts";
 
-/** As it is counted: commas and opening brackets. */
+/** The expected count: commas and opening brackets. */
 function parts(value: unknown): number {
   if (typeof value !== "object" || value === null) return 0;
   const values: readonly unknown[] = Object.values(value);

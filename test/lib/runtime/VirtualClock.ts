@@ -6,12 +6,12 @@ interface Sleeper {
   readonly wake: () => void;
 }
 
-/** Lets everything that is ready to run do so, before time moves on. */
+/** Runs all ready tasks before time advances. */
 async function drain(): Promise<void> {
   for (let turn = 0; turn < 20; turn += 1) await new Promise<void>((resolve) => setImmediate(resolve));
 }
 
-/** Time that moves only when a test says so; sleepers wake in order, and what they cause runs before the next wakes. */
+/** A clock that only the test advances. Sleepers wake in order, and each sleeper's work runs before the next wakes. */
 export class VirtualClock implements Clock {
   /** Difference between the wall clock and the monotonic one; may be changed at any time. */
   wallOffset = Date.UTC(2026, 0, 1);
@@ -63,7 +63,7 @@ export class VirtualClock implements Clock {
     this.#time = end;
   }
 
-  /** As for a process that stands still: time passes, and sleepers that are due wake at the next advance. */
+  /** Simulates a paused process: time passes, and sleepers that are due wake at the next advance. */
   leap(milliseconds: number): void {
     this.#time += milliseconds;
   }

@@ -55,7 +55,7 @@ describe("log output", () => {
   });
 });
 
-/** The line that says this error, as what it was written as. */
+/** Logs the error and returns the `err` field of the log line. */
 function logged(err: unknown): Readonly<Record<string, unknown>> {
   const lines: string[] = [];
   const log = createLog({ level: "info", base: {} }, { write: (line) => void lines.push(line) });

@@ -1,15 +1,15 @@
 import { setTimeout as delay } from "node:timers/promises";
 
 /**
- * Milliseconds for what must follow from an event, on a machine that is busy with other tests: no measure of speed, and
- * still less than the 30 s after which loops look again without one. A promise has a bound of its own, where it is
- * kept.
+ * Milliseconds to wait for the effect of an event on a machine that is busy with other tests. It does not measure
+ * speed, but is less than the 30 s after which loops check again without an event. Tests of promised timings set their
+ * own bounds.
  */
 export const patience = 25_000;
 
 /**
- * Resolves with what `look` gives as soon as that is neither undefined nor false, asking every 20 ms; rejects with
- * the last error of `look`, or with a sentence, once `within` milliseconds have passed.
+ * Polls `look` every 20 ms, and resolves with its first result that is neither undefined nor false. After `within`
+ * milliseconds, rejects with the last error from `look` or with a timeout message.
  */
 export async function eventually<T>(
   what: string,

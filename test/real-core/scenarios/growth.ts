@@ -3,16 +3,13 @@ import { NetworkView } from "../NetworkView.ts";
 import type { PrivateNetwork, Start } from "../PrivateNetwork.ts";
 import type { Scenario, Scene } from "../Scene.ts";
 
-/** Milliseconds that it may take at all; the bars are shorter. */
+/** Timeout in milliseconds. The bars are shorter. */
 const patience = 120_000;
 
 /** Milliseconds from when the last Core answers. */
 const bars = { component: 15_000, ledgers: 15_000 };
 
-/**
- * How a network that has just been started, all at once and with nobody knowing anybody, becomes one that closes
- * ledgers.
- */
+/** Measures how Cores that just started together, with no known peers, connect and begin to close ledgers. */
 async function measureGrowth(scene: Scene, network: PrivateNetwork, { answered, at }: Start): Promise<void> {
   const { find, story } = scene;
   const view = new NetworkView(network);
@@ -39,7 +36,7 @@ async function measureGrowth(scene: Scene, network: PrivateNetwork, { answered, 
   find.tell("connections", `${view.connections()} of ${(count * (count - 1)) / 2}`);
   find.tell("dials", view.dials(at));
   find.equals("components at the end", view.components(at).length, 1);
-  // Twelve Cores share the machine's processors: one that does not answer for 5 s is no fault of agents.
+  // Twelve Cores share the machine's CPUs. If a Core does not respond for 5 s, the agents are not at fault.
   find.tell("times that an agent calls its Core unhealthy", view.unhealthy(at).length);
 }
 
@@ -52,7 +49,7 @@ export const birth: Scenario = {
   },
 };
 
-/** Milliseconds: ledgers are too old for a healthy Core when it starts. */
+/** Milliseconds. Long enough that a restarted Core's last ledger is too old for it to be healthy. */
 const outage = 20_000;
 
 export const outageOfAll: Scenario = {

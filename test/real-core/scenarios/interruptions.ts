@@ -9,7 +9,7 @@ const healthyWithin = 60_000;
 
 const watchedAfterRestart = 20_000;
 
-/** So that no agent looks because of something that was before. */
+/** A pause, so that no earlier event triggers an agent's check. */
 const quiet = 5_000;
 
 export const restart: Scenario = {
@@ -55,10 +55,10 @@ const patience = 120_000;
 
 const afterwards = 15_000;
 
-/** An agent whose Core is healthy looks every 30 s: shortly before, so that it meets a Core that does not answer. */
+/** An agent checks a healthy Core every 30 s. Pause Core just before that, so that the check gets no response. */
 const lookIsNear = 27_000;
 
-/** Stops the first Core for so long, and measures how all is well again, and what the agents made of it. */
+/** Pauses the first Core for `seconds`, and measures the recovery and the agents' reaction. */
 async function standStill(scene: Scene, network: PrivateNetwork, seconds: number): Promise<void> {
   const { find, story } = scene;
   const [victim, ...others] = network.validators;

@@ -6,7 +6,7 @@ const meshedWithin = 5_000;
 
 const watchedFor = 60_000;
 
-/** Before the validators in the list, so that they are dialed first. */
+/** These names sort before the validators in the list, so they are dialed first. */
 const silent = ["quiet-1", "quiet-2", "quiet-3", "quiet-4", "quiet-5"];
 
 export const silentPeers: Scenario = {
@@ -44,7 +44,7 @@ export const silentPeers: Scenario = {
   },
 };
 
-/** Seconds of age from which a ledger is too old for a healthy Core. */
+/** The age in seconds at which a ledger is too old for a healthy Core. */
 const tooOld = 15;
 
 export const wrongPassphrase: Scenario = {

@@ -10,7 +10,7 @@ const connectedWithin = 15_000;
 /** Outbound connections of each Core. */
 const slots = 2;
 
-/** Those that its agent calls unreached for want of a slot. */
+/** Counts the peers that the agent reports as unreached because no slot is free. */
 function refusedBy(validator: Validator): number {
   const wanted = validator.peers.filter(
     ({ detail, state }) => state === "unreached" && detail?.includes("free slot"),

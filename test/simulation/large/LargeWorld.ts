@@ -16,7 +16,7 @@ import { fairWeather } from "../Weather.ts";
 
 const ignore = (): void => undefined;
 
-/** Watches bring what changed together in one go. */
+/** Watches deliver simultaneous changes in one burst. */
 const weather = { ...fairWeather, latency: 0 };
 
 /** One network of many validators, each with an agent, on which nothing goes wrong except that pods restart. */
@@ -59,18 +59,18 @@ export class LargeWorld {
 
   async live(milliseconds: number): Promise<void> {
     await this.time.runUntil(this.time.now() + milliseconds);
-    // Nobody reads what these hold, and it would fill the memory.
+    // Nothing reads these records, and they would exhaust memory.
     this.#trace.lines.length = 0;
     for (const core of this.#cores()) core.requests.length = 0;
   }
 
-  /** Lives on until each agent sees all validators, and its Core has closed a ledger and all connections that it needs. */
+  /** Runs until each agent sees all validators, and its Core has closed a ledger and has the connections it needs. */
   async settle(): Promise<void> {
     do await this.live(250);
     while (!this.#isSettled());
   }
 
-  /** Who has dialed whom. */
+  /** The graph of outbound connections. */
   connections(): DialGraph {
     const cores = this.#cores();
     const indexOf = new Map(cores.map((core, index) => [core, index]));

@@ -17,7 +17,7 @@ function say(line: string): void {
   console.log(`${(process.uptime() / 60).toFixed(1).padStart(6)} min: ${line}`);
 }
 
-/** Seconds of virtual time, and milliseconds of the processor for each agent, until all is well again. */
+/** Reports the virtual time (seconds) and the CPU time per agent (milliseconds) that the world takes to settle. */
 async function settle(world: LargeWorld): Promise<string> {
   const [from, { user }] = [world.time.now(), process.cpuUsage()];
   await world.settle();
@@ -71,5 +71,5 @@ async function main(): Promise<void> {
 }
 
 await main();
-// Agents sleep on in virtual time that no longer passes.
+// Agents are still sleeping, but virtual time has stopped.
 process.exit();

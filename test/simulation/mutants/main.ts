@@ -5,10 +5,7 @@ import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { type Mutant, mutants } from "./mutants.ts";
 
-/**
- * `npm run mutants`: bugs put into a copy of the product, one after the other, each of which the simulation must
- * notice.
- */
+/** `npm run mutants`: injects bugs into a copy of the product, one at a time. The simulation must detect each. */
 
 const help = `npm run mutants -- [--seeds N] [--only TEXT] [--help]
 
@@ -42,7 +39,7 @@ async function outputOf(directory: string, seeds: number): Promise<string> {
   return output;
 }
 
-/** A line of the table, or undefined when the simulation did not notice. */
+/** Returns a table row, or undefined if the simulation missed the bug. */
 async function hunt(directory: string, mutant: Mutant, seeds: number): Promise<string | undefined> {
   const file = join(directory, mutant.file);
   const sound = await readFile(file, "utf8");

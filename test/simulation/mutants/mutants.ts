@@ -1,8 +1,8 @@
-/** A bug that matters, as a change of one place in the product. */
+/** A significant bug, expressed as a single replacement in the product's source. */
 export interface Mutant {
   readonly name: string;
   readonly file: string;
-  /** Stands in the file exactly once. */
+  /** Must occur exactly once in the file. */
   readonly find: string;
   readonly replace: string;
 }

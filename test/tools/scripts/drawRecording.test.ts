@@ -18,11 +18,11 @@ describe("a recording", () => {
   });
 
   it("cuts pauses that nobody wants to wait for", () => {
-    // 0.5 s, 1.5 s of the minute, and the end for 8 s.
+    // 0.5 s, then the minute cut to 1.5 s, then 8 s for the last frame.
     assert.match(drawRecording(lines), /scroll 10\.0s step-end/);
   });
 
-  it("shows its end where nothing moves, and scrolls where it does", () => {
+  it("shows its last frame without animation, and scrolls with it", () => {
     const many = Array.from({ length: 30 }, (_, index) => ({ text: `line ${index}`, at: index / 10 }));
     const svg = drawRecording(many);
     assert.match(svg, /\.window \{ transform: translateY\(-102px\) \}/);

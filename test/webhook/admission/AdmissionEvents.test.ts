@@ -70,7 +70,7 @@ describe("Events about reviewed pods", () => {
     await scene.close();
   });
 
-  it("are as many as a rollout brings, and no flood", async () => {
+  it("cover a rollout, but are limited in a flood", async () => {
     const scene = await withNamespaces("a");
     await scene.label("a", "enabled");
     for (let pod = 0; pod < 1_000; pod += 1) scene.record("a", `v${pod}`);

@@ -86,7 +86,7 @@ describe("AdmissionServer", () => {
     }
   });
 
-  test("what is no review gets a clear 4xx, and the server lives on", async () => {
+  test("a request that is not a review gets a clear 4xx, and the server keeps running", async () => {
     await using admission = await TestAdmission.open();
     const wanted: [string | Buffer, string, number, string][] = [
       ["", "application/json", 400, "empty-body"],
@@ -161,7 +161,7 @@ describe("AdmissionServer", () => {
     await using admission = await TestAdmission.open(undefined, { inFlight: 3_000_000 });
     const uploads = [await Upload.begin(admission.port, 2), await Upload.begin(admission.port, 2)];
     await Promise.all(uploads.map((upload) => upload.send(1_400_000)));
-    // Both are held: one that ended before the other began would leave it all the room.
+    // Keep both uploads open. If they did not overlap, each would get the whole budget.
     await admission.received(2, 1_400_000);
     const answers = (await Promise.all(uploads.map((upload) => upload.end()))).sort();
     assert.match(answers[0] ?? "", /^HTTP\/1.1 400 /);
@@ -170,7 +170,7 @@ describe("AdmissionServer", () => {
     assert.equal((await admission.post(review())).status, 200);
   });
 
-  test("who begins bodies and does not end them loses them, and not another address", async () => {
+  test("a client loses its unfinished bodies, and other addresses keep theirs", async () => {
     await using admission = await TestAdmission.open(undefined, { inFlight: 3_000_000 });
     const hoards = [await Upload.begin(admission.port, 2), await Upload.begin(admission.port, 2)];
     for (const hoard of hoards) await hoard.send(1_400_000);
@@ -180,14 +180,14 @@ describe("AdmissionServer", () => {
     assert.equal(answers.filter((answer) => answer.startsWith("HTTP/1.1 503 ")).length, 1);
   });
 
-  test("a body that comes in single bytes takes more room than its length", async () => {
+  test("a body sent in single bytes uses more of the budget than its length", async () => {
     await using admission = await TestAdmission.open(undefined, { inFlight: 100_000 });
     const body = `${review().slice(0, -1)}${" ".repeat(500)}}`;
     const answer = await Upload.chunked(admission.port, body);
     assert.match(answer, /^HTTP\/1.1 503 /);
   });
 
-  test("more connections than there may be cost the address that has most its oldest", async () => {
+  test("over the connection limit, the address with the most connections loses its oldest", async () => {
     await using admission = await TestAdmission.open(undefined, { connections: 20 });
     const silent = await Promise.all(Array.from({ length: 60 }, () => Upload.connect(admission.port, 2)));
     const ended = silent.map((socket) => once(socket, "close"));
@@ -252,13 +252,13 @@ describe("AdmissionServer", () => {
     const outcomes = await Promise.allSettled(calls);
     await closed;
     for (const outcome of outcomes) {
-      // Those whose connection was not yet accepted may be turned away, none cut off half way.
+      // The server may refuse connections that it has not accepted yet, but must not cut off a request.
       if (outcome.status === "fulfilled") assert.equal(outcome.value.status, 200);
       else assert.match((outcome.reason as NodeJS.ErrnoException).code ?? "", /ECONNREFUSED|ECONNRESET/);
     }
   });
 
-  test("a request that never gets whole does not keep the server from closing", async () => {
+  test("an incomplete request does not keep the server from closing", async () => {
     const admission = await TestAdmission.open();
     const socket = connect({ port: admission.port, host: "127.0.0.1", rejectUnauthorized: false });
     socket.on("error", () => undefined);

@@ -4,7 +4,7 @@ import * as fc from "fast-check";
 import { BodyBudget } from "../../../webhook/admission/BodyBudget.ts";
 
 describe("the budget of bodies", () => {
-  it("gives what there is, and takes back what is released", () => {
+  it("grants available bytes and reclaims released bytes", () => {
     const budget = new BodyBudget(100);
     const first = budget.open("a", assert.fail);
     const second = budget.open("a", assert.fail);
@@ -15,7 +15,7 @@ describe("the budget of bodies", () => {
     assert.equal(first.take(1), false, "what was given back takes no more");
   });
 
-  it("takes room from the largest body of the address that holds most, for one that holds less", () => {
+  it("evicts the largest body of the address that holds the most, for an address that holds less", () => {
     const budget = new BodyBudget(100);
     const lost: string[] = [];
     const large = budget.open("attacker", () => lost.push("large"));
@@ -30,7 +30,7 @@ describe("the budget of bodies", () => {
     assert.deepEqual(lost, ["large"]);
   });
 
-  it("never holds more than its limit, nor lets who holds most push another out", () => {
+  it("never exceeds its limit, or lets the largest holder evict another", () => {
     const limit = 1_000;
     const step = fc.record({ body: fc.nat(11), bytes: fc.integer({ min: 1, max: 400 }), end: fc.boolean() });
     fc.assert(

@@ -30,7 +30,7 @@ export interface Call {
   readonly agent?: Agent;
 }
 
-/** Node's own channel, on which each request that a server gets is told: its body is not read yet. */
+/** Node publishes each incoming request on this channel before its body is read. */
 const requests = "http.server.request.start";
 
 function servedBy(socket: Socket): string {
@@ -38,14 +38,14 @@ function servedBy(socket: Socket): string {
   return typeof name === "string" ? name : "";
 }
 
-/** An admission server on 127.0.0.1 with a certificate, what it logged and counted, and a client for it. */
+/** An admission server on 127.0.0.1, with its certificate, logs, counters and a client. */
 export class TestAdmission implements AsyncDisposable {
   readonly lines: { readonly level: string; readonly fields: LogFields }[] = [];
   readonly counted: string[] = [];
   readonly events: EventNote[] = [];
   readonly server: AdmissionServer;
   port = 0;
-  /** The one it opened with, PEM. */
+  /** The initial certificate, in PEM. */
   certificate = "";
   readonly #sockets: Socket[] = [];
   readonly #onRequest = (message: unknown): void => {
@@ -123,7 +123,7 @@ export class TestAdmission implements AsyncDisposable {
     });
   }
 
-  /** Resolves once so many of the requests have brought at least so many bytes each. */
+  /** Resolves once `count` requests have each delivered at least `bytes` bytes. */
   async received(count: number, bytes: number): Promise<void> {
     await eventually(`${count} requests have brought ${bytes} bytes`, 10_000, () => {
       return this.#sockets.filter(({ bytesRead }) => bytesRead >= bytes).length >= count;

@@ -9,7 +9,7 @@ const head = [
   "connection: close",
 ];
 
-/** A request whose body is sent bit by bit, from an address of the loopback network: 127.0.0.`from`. */
+/** A request that sends its body in parts, from the loopback address 127.0.0.`from`. */
 export class Upload {
   readonly #socket: TLSSocket;
   readonly #answer: Promise<string>;
@@ -22,14 +22,14 @@ export class Upload {
     this.#answer = collect(socket);
   }
 
-  /** Its headers are sent. */
+  /** Connects and sends the headers. */
   static async begin(port: number, from: number, length = 2_000_000): Promise<Upload> {
     const socket = await secure(port, from);
     socket.write(`${[...head, `content-length: ${length}`].join("\r\n")}\r\n\r\n`);
     return new Upload(socket, length);
   }
 
-  /** The answer to a body of which each byte comes in a chunk of its own. */
+  /** Sends the body one byte per chunk, and returns the response. */
   static async chunked(port: number, body: string): Promise<string> {
     const socket = await secure(port, 1);
     const chunks = Array.from(Buffer.from(body), (byte) => `1\r\n${String.fromCharCode(byte)}\r\n`);
@@ -38,7 +38,7 @@ export class Upload {
     return collect(socket);
   }
 
-  /** A connection on which nothing is said, not even a handshake. */
+  /** Opens a connection and sends nothing, not even a handshake. */
   static async connect(port: number, from: number): Promise<Socket> {
     const socket = connectTcp({ port, host: "127.0.0.1", localAddress: `127.0.0.${from}` });
     socket.on("error", () => undefined);
@@ -46,7 +46,7 @@ export class Upload {
     return socket;
   }
 
-  /** The body's next part, or so many blanks of it; resolves once they have gone out, or can't any more. */
+  /** Sends the next part of the body, or that number of spaces. Resolves once the write completes or fails. */
   async send(part: number | string): Promise<void> {
     const bytes = typeof part === "number" ? Buffer.alloc(part, " ") : Buffer.from(part);
     this.#sent += bytes.length;
@@ -55,7 +55,7 @@ export class Upload {
     });
   }
 
-  /** The rest of the body; resolves with the whole answer. */
+  /** Sends the rest of the body and resolves with the whole response. */
   async end(): Promise<string> {
     await this.send(this.#length - this.#sent);
     return this.#answer;
@@ -68,7 +68,7 @@ async function secure(port: number, from: number): Promise<TLSSocket> {
   return socket;
 }
 
-/** What comes until the connection is closed, in whatever way. */
+/** Collects all data until the connection closes for any reason. */
 function collect(socket: TLSSocket): Promise<string> {
   const chunks: Buffer[] = [];
   socket.on("error", () => undefined);

@@ -44,7 +44,7 @@ describe("the webhook's metrics", () => {
       );
   });
 
-  it("tell of requests, of who provisions, and when the certificate expires once there is one", async () => {
+  it("report requests, which replica provisions, and the certificate's expiry once it exists", async () => {
     const own = 'installation="stellar-system"';
     assert.doesNotMatch(
       await metrics.registry.metrics(),

@@ -20,7 +20,7 @@ describe("the limits of admission", () => {
   it("shrink with the memory, and grow to a point", () => {
     const small = admissionLimits(64 * mebibyte);
     assert.deepEqual([small.body, small.inFlight, small.values], [8 * mebibyte, 8 * mebibyte, 65_536]);
-    // As Linux has it where a cgroup has no limit.
+    // Linux reports this value for a cgroup without a limit.
     assert.deepEqual(admissionLimits(2 ** 64), admissionLimits(1024 * mebibyte));
   });
 });

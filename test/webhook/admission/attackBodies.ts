@@ -1,13 +1,13 @@
 import { admissionReview } from "./admissionReview.ts";
 
-/** Repeats a part, which may bear its number, until there are so many bytes. */
+/** Repeats a part, which may include its index, until the text has at least `bytes` bytes. */
 function fill(bytes: number, part: (index: number) => string): string {
   const parts: string[] = [];
   for (let length = 0; length < bytes; length += parts.at(-1)?.length ?? 1) parts.push(part(parts.length));
   return parts.join("");
 }
 
-/** JSON values of about so many bytes that take much more to hold than to send, by name. */
+/** Named JSON values of about `bytes` bytes that are much larger in memory than on the wire. */
 const values: Readonly<Record<string, (bytes: number) => string>> = {
   "empty arrays": (bytes) => `[${fill(bytes, () => "[],")}0]`,
   "empty objects": (bytes) => `[${fill(bytes, () => "{},")}0]`,
@@ -24,7 +24,7 @@ const values: Readonly<Record<string, (bytes: number) => string>> = {
   "many strings of wide characters": (bytes) => `[${fill(bytes / 3, () => `"${"\u4e2d".repeat(3000)}",`)}0]`,
 };
 
-/** Whole reviews around such values, by name; `padding` bytes of wide characters besides. */
+/** Wraps each named value in a review, and adds `padding` bytes of wide characters. */
 export function attackBodies(bytes: number, padding = 0): ReadonlyMap<string, string> {
   const pad = "\u4e2d".repeat(padding / 3);
   const [head = "", tail = ""] = JSON.stringify(admissionReview({ pad, object: "@" })).split('"@"');

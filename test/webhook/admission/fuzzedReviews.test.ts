@@ -10,7 +10,7 @@ import { injectionContext } from "../inject/injectionContext.ts";
 import { patchPod } from "../inject/patchPod.ts";
 import { admissionReview } from "./admissionReview.ts";
 
-/** By hand, `npm run test:fuzz` draws a hundred thousand. */
+/** `npm run test:fuzz` draws 100,000. */
 const runs = Number(process.env["FUZZ"] ?? 3_000);
 
 const real = goldenCases().map(({ pod }) => admissionReview({ object: pod }));
@@ -19,7 +19,7 @@ const drawn = arbitraryPods.map((object) => admissionReview({ object }));
 
 const context = injectionContext();
 
-/** What the server would send for this body: undefined where it refuses. Throws on what must not be. */
+/** Handles this body as the server would, and throws if an invariant is violated. */
 function answer(text: string): void {
   const result = readAdmissionReview(Buffer.from(text));
   if (!result.ok) return assert.notEqual(result.detail, "");

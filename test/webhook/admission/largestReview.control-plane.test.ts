@@ -34,7 +34,7 @@ describe("the largest review that a real API server sends", { skip: control.skip
   let counter: Server;
   let made = 0;
 
-  /** A webhook that notes how long a review is and admits it. */
+  /** A webhook that records each review's size and admits the pod. */
   async function openCounter(): Promise<{ url: string; certificate: string }> {
     const { certificate, privateKey } = await selfSigned("counter");
     counter = createServer({ cert: certificate, key: privateKey }, (incoming, outgoing) => {
@@ -80,8 +80,8 @@ describe("the largest review that a real API server sends", { skip: control.skip
   }
 
   /**
-   * A pod with so many characters that JSON may write with six bytes. It is deleted at once: pods of megabytes slow
-   * down all lists of pods on this server.
+   * Creates a pod with this many characters that JSON may escape as six bytes each. Deletes it immediately, because
+   * megabyte-sized pods slow down every pod list request on this server.
    */
   async function create(review: string, characters: number): Promise<Pod> {
     const container = { name: "core", image: "core", env: [{ name: "A", value: "<".repeat(characters) }] };
@@ -153,7 +153,7 @@ describe("the largest review that a real API server sends", { skip: control.skip
     assert.ok(length > 9_400_000 && length <= limit, `${length} bytes`);
     await using admission = await TestAdmission.open();
     await register("injected", `https://127.0.0.1:${admission.port}/mutate`, admission.certificate);
-    // The agent needs room in the object, too.
+    // Leave space in the object for the agent.
     for (let pod: Pod | undefined; ;) {
       pod = await create("injected", stored - 10_000);
       if (pod.spec.containers.some(({ name }) => name === "peer-agent")) break;

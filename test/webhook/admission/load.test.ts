@@ -21,7 +21,7 @@ const mebibyte = 2 ** 20;
 
 const { memory, ...image } = await readLimits("webhook");
 
-/** The status of the answer to a review from 127.0.0.`from`, or why there is none. */
+/** Posts a review from 127.0.0.`from`. Returns the response status or the error. */
 function post(port: number, body: string, from = 2): Promise<number | string> {
   return new Promise((resolve) => {
     const localAddress = `127.0.0.${from}`;
@@ -63,7 +63,7 @@ describe(`the webhook's process in ${memory / mebibyte} MiB`, { timeout: 300_000
       called: false,
       circumstances: { ...image, ...(group && { cgroup: group.members }) },
     });
-    // Ready would be more than is needed, since nobody calls it by its Service here.
+    // Readiness is not required, because nothing calls the webhook through its Service here.
     await eventually("it answers", 30_000, async () => (await healthy()) === 200);
   });
   afterEach(async () => {
@@ -73,7 +73,7 @@ describe(`the webhook's process in ${memory / mebibyte} MiB`, { timeout: 300_000
 
   const healthy = (): Promise<number | string> => post(replica.port, JSON.stringify(admissionReview()), 9);
 
-  /** It lives, still answers, and never took all that it may. */
+  /** Asserts that the process is alive, still responds, and never reached its memory limit. */
   async function survives(what: string): Promise<void> {
     assert.ok(replica.process.alive, `it was ended by ${what}`);
     assert.equal(await healthy(), 200);
@@ -91,7 +91,7 @@ describe(`the webhook's process in ${memory / mebibyte} MiB`, { timeout: 300_000
   });
 
   it("survives many of the worst bodies at once, and those that stop half way", async () => {
-    // As many values as are taken, and as many bytes.
+    // As many values and bytes as the server accepts.
     const worst = attackBodies(0.37 * mebibyte, 9 * mebibyte);
     const bodies = ["empty objects", "arrays in arrays", "objects of unlike fields"].map(
       (name) => worst.get(name) ?? "",
@@ -101,7 +101,7 @@ describe(`the webhook's process in ${memory / mebibyte} MiB`, { timeout: 300_000
     );
     await Promise.all(hoards.map((hoard) => hoard.send(8 * mebibyte)));
     assert.equal(await healthy(), 200, "the API server's own is taken meanwhile");
-    // All are connected before this process is busy with what it sends: a handshake may take 5 s.
+    // Connect all clients before this process gets busy sending: a handshake may take 5 s.
     const uploads = await Promise.all(
       Array.from({ length: 30 }, async (_, index) => {
         const body = bodies[index % 3] ?? "";
@@ -114,7 +114,7 @@ describe(`the webhook's process in ${memory / mebibyte} MiB`, { timeout: 300_000
         return upload.end();
       }),
     );
-    // A client that still writes when it is refused may see no more than a closed connection.
+    // A client that is still writing when it is rejected may see only a closed connection.
     const isExpected = (answer: string): boolean => /^(HTTP\/1\.1 (200|503) |$)/.test(answer);
     assert.ok(answers.every(isExpected), answers.join("\n"));
     await survives("sixty bodies of 9 MiB");

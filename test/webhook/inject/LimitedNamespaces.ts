@@ -24,7 +24,7 @@ export interface StoredPod {
   };
 }
 
-/** What the server says of a pod: the pod as it would be stored, or why it is refused. */
+/** The server's response: the pod as it would be stored, or the reason for rejecting it. */
 export type Verdict =
   | { readonly accepted: true; readonly pod: StoredPod; readonly warnings: string }
   | { readonly accepted: false; readonly message: string };
@@ -94,7 +94,7 @@ export class LimitedNamespaces {
     return namespace;
   }
 
-  /** The quota controller does this; without it the server knows no usage and refuses all. */
+  /** Sets the status as the quota controller would. Without known usage, the server rejects every pod. */
   async #count(namespace: string, object: LimitObject): Promise<LimitObject> {
     if (object.kind !== "ResourceQuota") return object;
     const { metadata, spec } = object as unknown as { metadata: { name: string }; spec: { hard: object } };
@@ -120,22 +120,22 @@ export class LimitedNamespaces {
     return limits ? injectionContext({ limits }) : injectionContext();
   }
 
-  /** The decision on a pod's template, as the command line has it: nothing filled in by the server. */
+  /** The decision for a pod template as the CLI sees it, without server defaults. */
   decide(namespace: string, pod: object) {
     return planInjection(withName(pod), this.#context(namespace));
   }
 
-  /** Without an agent. */
+  /** Dry-runs the pod without an agent. */
   async bare(namespace: string, pod: object): Promise<Verdict> {
     return this.#create(namespace, withName(pod));
   }
 
-  /** With what the webhook adds. */
+  /** Dry-runs the pod with injection by the webhook. */
   async reviewed(namespace: string, pod: object): Promise<Verdict> {
     return this.#create(namespace, withName(pod, { [asksWebhook]: this.#control.prefix }));
   }
 
-  /** With what the command line adds. */
+  /** Dry-runs the pod with injection by the CLI. */
   async injected(namespace: string, pod: object): Promise<Verdict> {
     return this.#create(namespace, patchPod(withName(pod), this.decide(namespace, pod)));
   }

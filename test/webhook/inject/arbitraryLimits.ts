@@ -11,7 +11,7 @@ type Quantities = Record<string, string>;
 const maybe = <T>(arbitrary: fc.Arbitrary<T>, frequency = 2): fc.Arbitrary<T | undefined> =>
   fc.option(arbitrary, { nil: undefined, freq: frequency });
 
-/** Steps of a scale in ascending order, as the server asks of minimum, defaults and maximum. */
+/** Steps of a scale in ascending order, as the server requires for the minimum, defaults and maximum. */
 function steps(count: number, from = 0, to = 10): fc.Arbitrary<readonly number[]> {
   return fc
     .array(fc.integer({ min: from, max: to }), { minLength: count, maxLength: count })
@@ -66,7 +66,7 @@ const rangeItem = fc
     const item: Record<string, Quantities> = {};
     for (const { name, order, parts, ratio } of all) {
       const [min = 0, low = 0, high = 0, max = 0] = order;
-      // Pods have no defaults, and a minimum that is high or a maximum that is low refuses nearly all of them.
+      // Pods have no defaults, and a high minimum or a low maximum rejects nearly all of them.
       const values = { min: Math.min(min, 4), defaultRequest: low, default: high, max: Math.max(max, 6) };
       for (const part of parts as (keyof typeof values)[]) {
         if (type === "Pod" && part.startsWith("default")) continue;
@@ -100,7 +100,7 @@ export const arbitraryLimits = fc
   .record({ range: maybe(limitRange, 4), quota: maybe(quota, 2) })
   .map((drawn) => [drawn.range, drawn.quota].filter((one) => one !== undefined));
 
-/** Validators whose containers have resources in all combinations, and some of which have resources as a whole. */
+/** Validators with all combinations of container resources. Some also have pod-level resources. */
 export const arbitraryDemands = fc
   .record({
     containers: fc.array(resources, { minLength: 1, maxLength: 3 }),

@@ -49,7 +49,7 @@ const annotations = fc.dictionary(
   fc.oneof(fc.constantFrom("12000", "auto", "connect", "64Mi", "20m"), fc.string()),
 );
 
-/** Pods as clients send them: valid ones mostly of validators, with labels and annotations right and wrong. */
+/** Valid pods as clients send them, mostly validators, with both correct and incorrect labels and annotations. */
 export const arbitraryPods: fc.Arbitrary<Record<string, unknown>> = fc
   .record({
     metadata: fc.record(

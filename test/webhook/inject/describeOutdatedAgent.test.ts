@@ -34,7 +34,7 @@ describe("an agent that a pod has", () => {
     assert.ok(describeAgent("agent", "agent:2"));
   });
 
-  it("is told by its image alone when nobody knows the webhook's version", () => {
+  it("is judged only by its image when the webhook's version is unknown", () => {
     assert.equal(describeAgent("agent:2", "agent:2", {}, "unknown"), undefined);
     assert.equal(
       describeAgent("agent:1", "agent:2", {}, "unknown"),

@@ -21,7 +21,7 @@ describe("a pod that the real API server accepts", { skip: control.skip, timeout
   let namespace: string;
   let injected = 0;
 
-  /** What the server says of the pod, stored nowhere. */
+  /** Returns the outcome of creating the pod as a dry run. */
   async function verdict(pod: unknown): Promise<string> {
     const object = pod as KubeObject;
     const metadata = { ...object.metadata, namespace, name: "drawn" };

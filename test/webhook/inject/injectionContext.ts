@@ -10,7 +10,7 @@ export interface ContextChanges {
   readonly namespace?: InjectionContext["namespace"];
 }
 
-/** A context with the default settings, a server of 1.37 and an enabled namespace, except for what a test says. */
+/** A context with default settings, a 1.37 server and an enabled namespace, unless `changes` overrides them. */
 export function injectionContext(changes: ContextChanges = {}): InjectionContext {
   const { settings } = parseInjectionSettings(
     { AGENT_IMAGE: "registry.example/stellar-peer-agent:1.2.3" },

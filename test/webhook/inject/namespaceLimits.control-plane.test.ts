@@ -31,7 +31,7 @@ function podOf(resources: object, whole?: object): object {
   };
 }
 
-/** The pod that was stored with and without an agent has to be the same in all that the agent must not change. */
+/** Compares the stored pod with and without an agent on everything that injection must not change. */
 function assertUnchanged(bare: Verdict, other: Verdict, what: string): boolean {
   assert.ok(bare.accepted);
   assert.ok(other.accepted, other.accepted ? "" : `${what}: ${other.message}`);

@@ -1,7 +1,7 @@
 import { applyPatch } from "rfc6902";
 import type { InjectionDecision } from "../../../webhook/inject/InjectionDecision.ts";
 
-/** The pod as the API server makes it out of a decision, by an RFC 6902 implementation that is not ours. */
+/** Applies a decision to the pod as the API server would, with a third-party RFC 6902 implementation. */
 export function patchPod(pod: unknown, decision: InjectionDecision): unknown {
   const copy = structuredClone(pod);
   if (decision.action !== "inject") return copy;

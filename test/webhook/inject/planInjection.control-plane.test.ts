@@ -48,7 +48,7 @@ function podOf(resources: unknown): unknown {
   };
 }
 
-/** The resource quota controller would fill in the status; without it the server knows no quota and refuses all. */
+/** Also sets the status, as the resource quota controller would. Without it, the server rejects every pod. */
 async function createQuota(namespace: string, hard: Readonly<Record<string, string>>): Promise<void> {
   const path = `/api/v1/namespaces/${namespace}/resourcequotas`;
   const made = await post(path, { metadata: { name: "quota" }, spec: { hard } });
@@ -163,7 +163,7 @@ describe("injected pods on the real API server", { skip: control.skip }, () => {
   });
 });
 
-/** What names and chance decide is left out; so is the order of volumes, which the server adds its own to. */
+/** Ignores name-dependent and random values, and the order of volumes, because the server adds its own. */
 function sorted(pod: Created["pod"]): unknown {
   const copy = JSON.parse(
     JSON.stringify(pod).replaceAll(/kube-api-access-[a-z0-9]+/g, "kube-api-access"),

@@ -29,7 +29,7 @@ interface Parts {
   };
 }
 
-/** What other webhooks do to a pod between two calls. */
+/** Changes that other webhooks make to a pod between two calls. */
 const changes: readonly ((pod: Parts) => void)[] = [
   (pod) => pod.spec.containers.unshift({ name: "mesh-proxy", image: "registry.example/proxy" }),
   (pod) => (pod.spec.containers = pod.spec.containers.toReversed()),
@@ -41,7 +41,7 @@ const changes: readonly ((pod: Parts) => void)[] = [
   (pod) => (pod.spec["restartPolicy"] = "Never"),
 ];
 
-/** The pod without what is ours; lists and maps that are empty then count as absent. */
+/** Removes our additions from the pod. Lists and maps that end up empty count as absent. */
 function withoutOurs(pod: unknown): unknown {
   const copy = structuredClone(pod) as Parts;
   const notOurs = (one: Named): boolean =>
@@ -56,7 +56,7 @@ function withoutOurs(pod: unknown): unknown {
   return copy;
 }
 
-/** The agent's container in a validator's pod with these peculiarities. */
+/** The agent's container in a validator's pod with these overrides. */
 function agentIn(
   metadata: Pod["metadata"],
   { containers = [], ...others }: Partial<Pod["spec"]> = {},

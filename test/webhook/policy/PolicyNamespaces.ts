@@ -9,7 +9,7 @@ import type { ControlPlane } from "../../control-plane/useControlPlane.ts";
 import { eventually, patience } from "../../lib/runtime/eventually.ts";
 import { renderChart } from "../../charts/renderChart.ts";
 
-/** What the server made of a pod. */
+/** The server's response to creating a pod. */
 export interface CreatedPod {
   readonly status: number;
   readonly text: string;
@@ -27,7 +27,7 @@ function parameterOf(settings: InjectionSettings): Readonly<Record<string, strin
   return { ...Object.fromEntries(data), [versionKey]: settings.version };
 }
 
-/** A binding without a namespace for its parameter takes the pod's own. */
+/** If a binding names no namespace for its parameter, it uses the pod's namespace. */
 function withParameterOfPod(object: KubeObject): KubeObject {
   const { spec } = object as KubeObject & { readonly spec: { readonly paramRef?: object } };
   if (!spec.paramRef) return object;
@@ -36,7 +36,7 @@ function withParameterOfPod(object: KubeObject): KubeObject {
   });
 }
 
-/** The chart's policy on a real API server, for namespaces of this test that have a parameter of their own each. */
+/** The chart's policy on a real API server. Each of this test's namespaces has its own parameter. */
 export class PolicyNamespaces {
   readonly #control: ControlPlane;
 
@@ -55,7 +55,7 @@ export class PolicyNamespaces {
     );
     const kept = objects.filter(({ metadata }) => metadata.name?.startsWith("stellar-peers-parameter-watch"));
     assert.equal(own.length, 4);
-    // Other files install them, too, and none takes them away: kube-apiserver would stop watching ConfigMaps.
+    // Other test files install these too. None deletes them, because kube-apiserver would stop watching ConfigMaps.
     await this.#write(["apply", "--server-side", "--force-conflicts"], kept);
     await this.#write(["create"], own.map(withParameterOfPod));
     const namespace = await this.create("ready", settings);
@@ -65,7 +65,7 @@ export class PolicyNamespaces {
       const created = await this.post(namespace, pod);
       return created.status === 201 && created.pod.spec.containers.length === 2;
     });
-    // The policy that warns takes effect by itself, sooner or later than the other.
+    // The warning policy takes effect independently, before or after the injection policy.
     const wrong = { ...pod, metadata: { ...metadata, annotations: { [annotations.agentMemoryLimit]: "x" } } };
     await eventually("the policy that warns takes effect", patience, async () => {
       return (await this.post(namespace, wrong)).warnings !== "";
@@ -104,7 +104,7 @@ export class PolicyNamespaces {
     assert.equal(status, 201, text);
   }
 
-  /** What would be stored. */
+  /** Creates the pod as a dry run. */
   async post(namespace: string, pod: unknown): Promise<CreatedPod> {
     const answer = await this.#call(`/api/v1/namespaces/${namespace}/pods?dryRun=All`, pod);
     return { ...answer, pod: JSON.parse(answer.text) as CreatedPod["pod"] };

@@ -1,6 +1,6 @@
 type Fields = Readonly<Record<string, unknown>>;
 
-/** A created pod without what its name, its namespace and chance decide, and without the order of its volumes. */
+/** Normalizes a created pod: sorts its volumes, and drops values that are random or depend on its name or namespace. */
 export function comparablePod(pod: object): unknown {
   const text = JSON.stringify(pod).replaceAll(/kube-api-access-[a-z0-9]+/g, "kube-api-access");
   const { metadata, spec, status } = JSON.parse(text) as { metadata: Fields; spec: Fields; status: Fields };

@@ -20,7 +20,7 @@ interface DrawnPod {
   };
 }
 
-/** Values at the edges of what annotations may be. */
+/** Boundary values for annotations. */
 const edges = [
   ..."0 1 1023 1024 011626 11625 11626 11627 65535 65536 99999999999999999999 -1".split(" "),
   ..."10m 0.5 .5 5. 1e3 1E3 1e-3 0m 64Mi 100Mi 1Gi 1ki auto Auto off info verbose / /a?b=c /a$b /ä".split(
@@ -55,7 +55,7 @@ const drawnAnnotations = fc.oneof(
   ),
 );
 
-/** Request and limit of one resource: absent, zero, equal in other words, or different. */
+/** Request and limit of one resource: absent, zero, equal in different notations, or different. */
 const amounts = (low: string, high: string, same: string): fc.Arbitrary<readonly (string | undefined)[]> =>
   fc.constantFrom([], [low], [undefined, high], ["0", "0"], [high, same], [high, same], [low, high]);
 
@@ -66,7 +66,7 @@ const resources = fc
     limits: { cpu: cpuLimit, memory: memoryLimit },
   }));
 
-/** Mostly validators that may get an agent; resources of the whole pod are not the policy's. */
+/** Mostly validators that can get an agent. The policy does not handle pod-level resources. */
 const drawnPods = fc
   .tuple(
     arbitraryPods,
@@ -99,7 +99,7 @@ describe("the policy on the real API server", { skip: control.skip, timeout: 600
   });
   after(async () => namespaces.uninstall());
 
-  /** Fails unless policy and webhook make the same of a pod; resolves with whether it got an agent. */
+  /** Fails unless the policy and the webhook produce the same pod. Resolves with whether it got an agent. */
   async function compare(pod: unknown): Promise<boolean> {
     const decision = planInjection(pod, context);
     const wanted = await namespaces.post(open, patchPod(pod, decision));

@@ -32,7 +32,8 @@ describe("the policy on the real API server", { skip: control.skip, timeout: 600
       const created = await namespaces.post(namespace, pod);
       assert.equal(created.status, wanted.status, created.text);
       assert.deepEqual(comparablePod(created.pod), comparablePod(wanted.pod));
-      // The webhook warns of injected pods, too, where the agent keeps them from ending or annotations have no effect.
+      // The webhook also warns about injected pods, if the agent keeps them from completing or annotations have no
+      // effect.
       const warns = decision.action === "reject" || (!injects && decision.warnings.length > 0);
       assert.equal(/the pod starts without a peer agent/.test(created.warnings), warns, created.warnings);
     });

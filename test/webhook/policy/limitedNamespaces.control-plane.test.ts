@@ -60,7 +60,7 @@ describe("in a namespace with limits", { skip: control.skip, timeout: 600_000 },
           counts.accepted += 1;
           if (hasAgent(one)) counts.byPolicy += 1;
           expectReason({ ...validator, spec }, namespace, created);
-          // What is stored has the API server's defaults.
+          // The stored pod has the API server's defaults.
           if (!hasAgent(one))
             expectReason(
               { ...bare.pod, metadata: { ...bare.pod.metadata, ...validator.metadata } },

@@ -34,7 +34,7 @@ class Scene {
   readonly log = new RecordedLog();
   readonly events: EventNote[] = [];
   readonly asked: string[] = [];
-  /** What asking for each account, by name, fails with. */
+  /** The error status that a request for each account returns, by name. */
   readonly failures: Map<string, number>;
   counts: ReadonlyMap<string, number> = new Map();
   readonly #stop = new AbortController();
@@ -110,7 +110,7 @@ describe("AccountCheck", () => {
     assert.equal(scene.counts.size, 0);
   });
 
-  it("takes no error for an absence, and says so once", async () => {
+  it("does not treat an error as a missing account, and reports it once", async () => {
     const scene = new Scene({ v: 403, w: 403 });
     await scene.clock.advance(100_000);
     assert.deepEqual(scene.log.about("provision.account"), []);

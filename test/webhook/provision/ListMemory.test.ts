@@ -15,7 +15,7 @@ function edited(revision: string): ConfigMap {
   return { ...rest, data: { ...data, "peers.json": "[]" } };
 }
 
-/** What is remembered of these, seen one after the other. */
+/** Returns the list that the memory holds after it sees these in order. */
 function after(...seen: readonly (ConfigMap | undefined)[]): ConfigMap | undefined {
   const memory = new ListMemory();
   for (const each of seen) memory.see(each);

@@ -13,7 +13,7 @@ const minute = 60_000;
 
 const range = readLimitRange({ spec: { limits: [{ type: "Pod", max: { cpu: "1" } }] } });
 
-/** Keeps the limits of one namespace for ten minutes, in which pods come and go each second. */
+/** Syncs one namespace's limits for ten minutes, while pods change every second. */
 async function keep(refusal: ApiError) {
   const clock = new VirtualClock();
   const api = new TroubledApi(clock);
@@ -59,7 +59,7 @@ async function keep(refusal: ApiError) {
 }
 
 describe("limits that the API server does not let into the injection parameter", () => {
-  it("are sent again ever less often, and told of once, until they are in", async () => {
+  it("are retried with backoff until they are stored, and reported once", async () => {
     const { refused, written, told } = await keep(
       new ApiError({ status: 403, reason: "Forbidden", message: "not now" }),
     );

@@ -11,7 +11,7 @@ import { provisionSettings } from "./emptyCluster.ts";
 
 const settings = { ...provisionSettings, apiPorts: [6443] };
 
-/** Longer than anything else that may wake who waits. */
+/** Longer than any other delay that could wake a waiter. */
 const slow = 5_000;
 
 function viewOf(
@@ -24,7 +24,7 @@ function viewOf(
   return new ProvisionView({ api, clock, random, settings, memory, links: undefined, ...selectors, ...told });
 }
 
-/** A view whose list of this number answers late, and when it first told of a complete picture. */
+/** Starts a view whose list request number `late` is slow, and records when it first reports a complete picture. */
 async function start(late: number) {
   const clock = new VirtualClock();
   const memory = new MemoryApi({ clock });
@@ -56,7 +56,7 @@ async function start(late: number) {
 }
 
 describe("what the provisioner sees at its start", () => {
-  it("is told of as soon as it is complete, whichever part comes last", async () => {
+  it("is reported as soon as it is complete, whichever part comes last", async () => {
     const { asked } = await start(0);
     assert.equal(asked.length, 11);
     for (const late of asked.keys()) {

@@ -24,7 +24,7 @@ function namespace(name: string, injection = "enabled"): KubeObject {
   };
 }
 
-/** A provisioner that has provided for a validator in the namespace `east`. */
+/** A provisioner that has provisioned the namespace `east` for one validator. */
 async function open() {
   const clock = new VirtualClock();
   const api = new TroubledApi(clock);

@@ -42,7 +42,7 @@ describe("the provisioner on a real API server", { skip: control.skip, timeout: 
     const binding = await read<RoleBinding>(kind, name, namespace);
     return binding?.subjects?.map((subject) => `${subject.namespace}/${subject.name}`);
   };
-  /** Those of the accounts that have rights to everything, to the list and to Events in their own namespace. */
+  /** The accounts in each binding: cluster-wide, for the list, and for Events in their own namespace. */
   const bound = async (namespace: string): Promise<(string[] | undefined)[]> => [
     await subjects("ClusterRoleBinding", `${clusterRole}:${namespace}`),
     await subjects("RoleBinding", `agent:${namespace}`, peers),
@@ -70,7 +70,7 @@ describe("the provisioner on a real API server", { skip: control.skip, timeout: 
     };
     await api.create(pod, call);
   };
-  /** Namespaces in which something was to be created, once for each attempt. */
+  /** The namespace of each attempted create request. */
   const attempts: string[] = [];
   const start = (): void => {
     const observed = new Proxy(api, {
@@ -401,7 +401,7 @@ describe("the provisioner on a real API server", { skip: control.skip, timeout: 
     const full = await control.namespace("full", own);
     const hard = { "count/configmaps": "0" };
     await control.kubectl(["create", "quota", "none", "-n", full, "--hard=count/configmaps=0"]);
-    // The status is a controller's work, and there is none here.
+    // A controller normally sets the status, but none runs here.
     const status = JSON.stringify({ status: { hard, used: { "count/configmaps": "0" } } });
     await control.kubectl([
       "patch",
@@ -419,7 +419,7 @@ describe("the provisioner on a real API server", { skip: control.skip, timeout: 
     await eventually("it is told", patience, () => running.provisioner.status().failed.includes(copy));
     const other = await control.namespace("beside-full", enabled);
     await eventually("the other copy", patience, () => list(other));
-    // From then on the next attempt is seconds away: a change must not wait for it.
+    // After that, the next retry is seconds away. A change must not wait for it.
     const tries = (): number => attempts.filter((namespace) => namespace === full).length;
     await eventually("it is tried again and again", patience, () => tries() >= 4);
     for (const revision of ["8.1", "8.2", "8.3", "8.4", "8.5"]) {

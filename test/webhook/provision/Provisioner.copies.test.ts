@@ -18,7 +18,7 @@ function listIn(namespace: string, revision: string): ConfigMap {
   return { apiVersion: "v1", kind: "ConfigMap", metadata: own, data };
 }
 
-/** A provisioner of this list, with the enabled namespace `east`, in a time of its own. */
+/** A provisioner for this list and the enabled namespace `east`, in virtual time. */
 async function open(list: ConfigMap, copy?: ConfigMap) {
   const clock = new VirtualClock();
   const api = new MemoryApi({ clock });
@@ -61,7 +61,7 @@ describe("a provisioner's copies", () => {
     }
   });
 
-  it("are looked after at leisure again once nobody deletes them any more", async () => {
+  it("are checked at the normal pace again once the deletions stop", async () => {
     const { api, clock, provisioner, reference, revision } = await open(listIn("stellar-system", "1.1"));
     await clock.advance(30_000);
     for (let deletion = 0; deletion < 8; deletion += 1) {

@@ -13,19 +13,19 @@ import { RecordedLog } from "../../lib/kube/election/RecordedLog.ts";
 export interface RunningProvisionerOptions {
   readonly api: KubeApi;
   readonly peersNamespace: string;
-  /** Of the cluster-wide role, unlike that of other tests. */
+  /** The name of the ClusterRole, unique to this test. */
   readonly clusterRole: string;
-  /** What sets this test's namespaces apart. */
+  /** Labels that identify this test's namespaces. */
   readonly namespaceLabels: Readonly<Record<string, string>>;
-  /** Of the role in the peers' namespace. */
+  /** The name of the Role in the peers' namespace. */
   readonly peersRole?: string;
   readonly remediation?: "off" | "evict";
   readonly apiPorts?: readonly number[];
   readonly linkedClusters?: readonly string[];
-  /** Opens other clusters' APIs; over HTTP unless told otherwise. */
+  /** Connects to other clusters' APIs, by default over HTTP. */
   readonly connect?: ProvisionerOptions["connect"];
   readonly clock?: Clock;
-  /** Of pods that the webhook sees. */
+  /** Selects the pods that the webhook sees. */
   readonly podSelector?: string;
 }
 
@@ -35,7 +35,7 @@ export class RunningProvisioner {
   readonly registry = new Registry();
   readonly events: EventNote[] = [];
   readonly provisioner: Provisioner;
-  /** How often it has compared what is there with what should be. */
+  /** How many times it has compared the actual state with the desired state. */
   looks = 0;
   readonly #ending = new AbortController();
   readonly #running: Promise<unknown>;

@@ -3,7 +3,7 @@ import type {
   ProvisionSettings,
 } from "../../../webhook/provision/plan/ProvisionObservation.ts";
 
-/** As the chart's defaults are, without access to the API server's address. */
+/** The chart's defaults, without access to the API server's address. */
 export const provisionSettings: ProvisionSettings = {
   peersNamespace: "stellar-system",
   peersConfigMap: "stellar-peers",
@@ -14,7 +14,7 @@ export const provisionSettings: ProvisionSettings = {
   roles: { cluster: "agent", peers: "agent", events: "agent-events" },
 };
 
-/** What the provisioner sees where nothing is enabled yet. */
+/** The provisioner's view of a cluster with no enabled namespace. */
 export const emptyCluster: ProvisionObservation = {
   namespaces: [],
   accounts: [],

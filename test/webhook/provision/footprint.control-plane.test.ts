@@ -16,9 +16,9 @@ import { eventually } from "../../lib/runtime/eventually.ts";
 
 const control = await useControlPlane(import.meta.url, { alone: true });
 const folder = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
-/** By hand, `npm run test:namespaces` takes five hundred. */
+/** `npm run test:namespaces` uses 500. */
 const count = Number(process.env["NAMESPACES"] ?? 40);
-/** By hand, `VALIDATORS=5500` make a full list of 1 MB. */
+/** Set `VALIDATORS=5500` for a full list of 1 MB. */
 const validators = Number(process.env["VALIDATORS"] ?? 20);
 const bound = 150;
 const changes = 3;

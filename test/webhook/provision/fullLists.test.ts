@@ -24,7 +24,7 @@ function fullList(character: string, revision: string): ConfigMap {
   return { apiVersion: "v1", kind: "ConfigMap", metadata: own, data };
 }
 
-/** A provisioner of this list and so many other namespaces, where tenants' ConfigMaps may take the copies' places. */
+/** A provisioner for this list and `count` other namespaces. `isTaken`: tenants' ConfigMaps have the copies' name. */
 async function open(list: ConfigMap, count: number, isTaken = false) {
   const clock = new VirtualClock();
   const api = new MemoryApi({ clock });

@@ -3,7 +3,7 @@ import type { ClusterPod } from "../../../lib/kube/KubeObject.ts";
 
 export interface PodTraits {
   readonly namespace?: string;
-  /** Version of its agent; absent: it has none. */
+  /** The agent's version; absent if the pod has no agent. */
   readonly agent?: string;
   readonly ready?: boolean;
   readonly phase?: string;

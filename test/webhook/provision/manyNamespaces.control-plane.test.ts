@@ -9,7 +9,7 @@ import { eventually, patience } from "../../lib/runtime/eventually.ts";
 import { RunningProvisioner } from "./RunningProvisioner.ts";
 
 const control = await useControlPlane(import.meta.url);
-/** By hand, `npm run test:namespaces` takes five hundred. */
+/** `npm run test:namespaces` uses 500. */
 const count = Number(process.env["NAMESPACES"] ?? 80);
 
 describe(
@@ -21,7 +21,7 @@ describe(
     let running: RunningProvisioner;
     const call = { signal: AbortSignal.timeout(600_000) };
     const own = { "test-run": control.prefix };
-    /** When each write was begun, in milliseconds. */
+    /** The start time of each write, in milliseconds. */
     const writes: number[] = [];
 
     const copies = async (): Promise<readonly ConfigMap[]> => {
@@ -32,7 +32,7 @@ describe(
       );
       return items.filter(({ metadata }) => metadata.namespace !== peers);
     };
-    /** In any second, not on average. */
+    /** The peak number of writes in any one second. */
     const highestRate = (): number =>
       Math.max(...writes.map((start) => writes.filter((at) => at >= start && at < start + 1_000).length));
 

@@ -42,7 +42,7 @@ function see(observed: Partial<ProvisionObservation>): ProvisionObservation {
   return { ...emptyCluster, ...observed };
 }
 
-/** Looks and writes until nothing is left to do; the memory sees each state. */
+/** Reconciles until nothing is left to do. The memory sees each state. */
 function settle(initial: ProvisionObservation, memory: ListMemory): ProvisionObservation {
   let state = initial;
   for (let look = 0; look < 6; look += 1) {

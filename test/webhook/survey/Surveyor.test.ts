@@ -31,11 +31,11 @@ function evictingProvisioner(api: KubeApi, clock: VirtualClock): RunningProvisio
   });
 }
 
-/** Validators, each in a namespace of its own; `replace` is what their StatefulSets and the webhook do. */
+/** Validators, each in its own namespace. `replace` stands in for their StatefulSets and the webhook. */
 class EvictingApi extends MemoryApi {
   readonly evicted: string[] = [];
   replace: (name: string) => Promise<void> = () => Promise.resolve();
-  /** Happens before the server looks at an eviction; may refuse it. */
+  /** Runs before the server handles an eviction, and can reject it. */
   before: (name: string) => Promise<void> = () => Promise.resolve();
   /** Refuses annotations on Leases. */
   forgets = false;

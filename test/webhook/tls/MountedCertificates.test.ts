@@ -47,7 +47,7 @@ describe("readMountedLeaf", () => {
     assert.match(problem({ privateKey: other.privateKey }), /does not match/);
   });
 
-  it("takes nothing that is over, or is no certificate", () => {
+  it("rejects an expired or malformed certificate", () => {
     assert.match(problem({}, now + 365 * 86_400_000), /expired on/);
     assert.match(problem({ certificate: "x" }), /is invalid/);
     assert.match(problem({ privateKey: "x" }), /is invalid/);

@@ -5,7 +5,7 @@ import type { SigningPair } from "../../../webhook/tls/CertificateAuthority.ts";
 import { ServingCertificates } from "../../../webhook/tls/ServingCertificates.ts";
 import { RecordedLog } from "../../lib/kube/election/RecordedLog.ts";
 
-/** One webhook's certificates, kept up on an API server until `stop`. */
+/** Maintains one webhook's certificates on an API server until `stop`. */
 export class Replica {
   readonly log = new RecordedLog();
   readonly served: SigningPair[] = [];

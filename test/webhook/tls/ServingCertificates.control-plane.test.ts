@@ -28,7 +28,7 @@ describe("the serving certificates of two replicas", { skip: control.skip, timeo
   });
   const readSecret = async (): Promise<Secret> => api.get<Secret>(secret(), call);
 
-  /** As a chart makes it: with no caBundle. The selector matches no namespace there is. */
+  /** The configuration as a chart creates it, without a caBundle. The selector matches no existing namespace. */
   const configured = (): KubeObject & { readonly webhooks: readonly object[] } => ({
     apiVersion: "admissionregistration.k8s.io/v1",
     kind: "MutatingWebhookConfiguration",

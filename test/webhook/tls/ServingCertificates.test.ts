@@ -32,7 +32,7 @@ describe("a serving certificate", { timeout: 60_000 }, () => {
   let api: TroubledApi;
   let replicas: Replica[];
 
-  /** Keys are made in real time, meanwhile the loops go on. */
+  /** Key generation takes real time, so keep the loops running in the meantime. */
   const until = async (what: string, condition: () => boolean): Promise<unknown> =>
     eventually(what, patience, async () => {
       await clock.advance(1_000);
@@ -138,7 +138,7 @@ describe("a serving certificate", { timeout: 60_000 }, () => {
   it("needs no second caBundle when replicas disagree on whether an earlier CA has expired", async () => {
     const [signing, old] = [await issueAuthority(clock.now()), await issueAuthority(clock.now() - 364 * day)];
     store({ signing, next: undefined, previous: [old.certificate] });
-    // A write takes time, so that replicas that undo each other's don't stop the clock.
+    // Writes take time, so that replicas that undo each other's writes don't stall the clock.
     api.before = ({ verb }, signal) => (verb === "patch" ? clock.sleep(100, signal) : undefined);
     await start();
     await start(30);

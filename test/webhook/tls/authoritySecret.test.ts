@@ -81,7 +81,7 @@ describe("the Secret of a CA", () => {
     assert.equal(reading.ok && reading.authority.next, undefined);
   });
 
-  it("is trusted with all of it, what signs now first", () => {
+  it("has all its CAs trusted, with the signing CA first", () => {
     const bundle = trustBundle({ signing, next, previous: [old.certificate] });
     assert.equal(
       bundle,

@@ -3,7 +3,7 @@ import type { AddressInfo } from "node:net";
 import { connect, createServer } from "node:tls";
 import type { SigningPair } from "../../../webhook/tls/CertificateAuthority.ts";
 
-/** Whether a client that trusts `ca` alone accepts the certificate under this name: undefined, or why it does not. */
+/** Returns undefined if a client that trusts only `ca` accepts the certificate for this name, otherwise the reason. */
 export async function handshake(
   { certificate, privateKey }: SigningPair,
   ca: string,

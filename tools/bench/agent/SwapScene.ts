@@ -11,7 +11,7 @@ import { FakeCore } from "../../../test/lab/fake-core/FakeCore.ts";
 import { FakeNetwork } from "../../../test/lab/fake-core/FakeNetwork.ts";
 import { eventually } from "../../../test/lib/runtime/eventually.ts";
 
-/** A mounted list that can grow, with a fake Core for the agent and a plain endpoint for who calls a URL. */
+/** A mounted list that can grow, with a fake Core for the agent and a plain HTTP endpoint for the reloader. */
 export class SwapScene {
   readonly #mount: MountedConfigMap;
   readonly #core: FakeCore;
@@ -29,9 +29,9 @@ export class SwapScene {
     });
   }
 
-  /** With so many validators listed, and so many more that run already. */
+  /** Starts with `listed` validators in the list, and `more` that are running but not yet listed. */
   static async open(directory: string, listed: number, more: number): Promise<SwapScene> {
-    // Few of the many are connected at first: two that have each other close ledgers.
+    // Only a few Cores are connected at first, so two are enough to close ledgers.
     const network = new FakeNetwork({ quorum: 2 });
     const options = (index: number) => ({
       clock,
@@ -55,7 +55,7 @@ export class SwapScene {
     return makeValidator(1);
   }
 
-  /** Of Core's admin HTTP. */
+  /** The URL of Core's admin HTTP endpoint. */
   get url(): string {
     return this.#core.url;
   }
@@ -72,13 +72,13 @@ export class SwapScene {
     return this.#core.model.requestsFor("/connect").length;
   }
 
-  /** Lists so many of those that were not at first. */
+  /** Adds `count` validators to the initial list. */
   async add(count: number): Promise<void> {
     const peers = Array.from({ length: this.#listed + count }, (_, index) => makeValidator(index + 1));
     await this.#mount.write({ ...renderPeers(peers), revision: `1.${count}` });
   }
 
-  /** Resolves once Core was made to connect. */
+  /** Resolves once Core has received a connect request. */
   async connected(): Promise<void> {
     await eventually("Core is dialed for", 60_000, () => this.dials() > 0);
   }

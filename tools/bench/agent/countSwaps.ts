@@ -6,10 +6,10 @@ export interface Swaps {
   readonly missed: number;
 }
 
-/** After it a swap counts as missed. */
+/** A swap counts as missed after this timeout. */
 const patience = 5_000;
 
-/** Swaps `times` times, at moments that no timer of the other side's fits, and waits for each call. */
+/** Swaps `times` times, out of step with the program's timers, and waits for each call. */
 export async function countSwaps(
   times: number,
   swap: (round: number) => Promise<void>,

@@ -13,11 +13,11 @@ import { measureRest, type Rest } from "./measureRest.ts";
 import { agentProgram, bareNodeProgram, reloaderProgram } from "./programs.ts";
 import { SwapScene } from "./SwapScene.ts";
 
-/** How long and how often; all of it is written beside the results. */
+/** Durations and repetitions, which are saved with the results. */
 interface BenchSettings {
-  /** Of A and B. */
+  /** The number of A/B rounds. */
   readonly rounds: number;
-  /** Over which processor time is counted. */
+  /** How long CPU time is measured. */
   readonly restSeconds: number;
   readonly swaps: number;
   readonly validators: number;
@@ -25,12 +25,12 @@ interface BenchSettings {
 
 const part = "agent";
 
-/** Milliseconds between two starts, so that each has the machine for itself. */
+/** Milliseconds between starts, so that each program has the machine to itself. */
 const startEvery = 6_000;
 
 const peer = "prometheus-config-reloader";
 
-/** The agent beside prometheus-config-reloader, for what both do: at rest, and from a swapped file to a call. */
+/** Compares the agent with prometheus-config-reloader: idle cost, and latency from a file swap to a call. */
 export async function measureAgent(
   settings: BenchSettings,
   places: { readonly reloader: string; readonly controlPlane: string },
@@ -146,7 +146,7 @@ async function agentSwaps(settings: BenchSettings, directory: string, kubeconfig
   }
 }
 
-/** Resolves once the agent finds its Core healthy: before, no swap may lead to a call. */
+/** Resolves once the agent finds its Core healthy. Until then, a swap must not trigger a call. */
 async function healthy(url: string): Promise<void> {
   await eventually("Core is found healthy", 60_000, async () => {
     const { apply } = (await (await fetch(url)).json()) as { readonly apply: ApplierStatus };

@@ -7,11 +7,11 @@ export interface Rest {
   /** MB. */
   readonly resident: number;
   readonly anonymous: number;
-  /** Thousandths of a processor. */
+  /** Thousandths of a CPU. */
   readonly millicores: number;
 }
 
-/** So that what a start leaves behind does not count as rest. */
+/** Keeps leftover startup work out of the idle measurement. */
 const settling = 15_000;
 
 /** Waits until the program is ready and has settled, then counts for `seconds`. */

@@ -8,7 +8,7 @@ interface AgentPlace {
   readonly directory: string;
   readonly healthPort: number;
   readonly coreUrl: string;
-  /** Validator whose agent it is. */
+  /** The name of the agent's validator. */
   readonly name: string;
   readonly ip: string;
   readonly maxDialedPeers?: number;
@@ -35,8 +35,8 @@ export async function agentProgram(place: AgentPlace): Promise<Program> {
 }
 
 /**
- * prometheus-config-reloader with the flags that the Prometheus operator gives it, but for the pause between two
- * reloads, 1 s by default, which is no part of what is compared.
+ * prometheus-config-reloader with the Prometheus operator's flags, except for the delay between reloads (1 s by
+ * default), which is not part of the comparison.
  */
 export function reloaderProgram(options: {
   readonly binary: string;

@@ -2,8 +2,10 @@ import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { promisify } from "node:util";
 
-/** A young generation that holds all calls, so that nothing is collected while they are counted; no compiler that leaves
- * out allocations at times that vary. */
+/**
+ * The young generation is large enough that no garbage collection runs during the count. Optimizing compilers are off,
+ * because they eliminate allocations at unpredictable times.
+ */
 const flags = [
   "--max-semi-space-size=512",
   "--min-semi-space-size=512",

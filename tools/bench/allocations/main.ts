@@ -1,9 +1,7 @@
 import { makeReview, openHandler } from "../handler/openHandler.ts";
 import { openLook } from "./openLook.ts";
 
-/**
- * Prints how many bytes one call allocates, for what and how much of it the arguments say; see countAllocations.
- */
+/** Prints the bytes that one call allocates. The arguments give the operation and its size; see countAllocations. */
 
 const calls = 500;
 

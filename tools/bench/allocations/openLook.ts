@@ -9,7 +9,7 @@ import { makeValidator } from "../../../test/agent/apply/makeValidator.ts";
 import { RecordedApplyMetrics } from "../../../test/agent/apply/RecordedApplyMetrics.ts";
 import { RecordedLog } from "../../../test/lib/kube/election/RecordedLog.ts";
 
-/** An agent whose Core is connected to all of so many validators: what it does every 30 s when all is well. */
+/** Returns the check that an agent runs every 30 s in steady state, with its Core connected to all validators. */
 export function openLook(validators: number): () => Promise<unknown> {
   const peers = Array.from({ length: validators }, (_, index) => makeValidator(index + 1));
   const [own = makeValidator(1), ...others] = peers;

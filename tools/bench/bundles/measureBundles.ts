@@ -5,7 +5,7 @@ import type { Figure } from "../Figure.ts";
 
 interface BundleWeight {
   readonly bytes: number;
-  /** Modules of which something is left in the bundle. */
+  /** The number of modules that contribute code to the bundle. */
   readonly modules: number;
 }
 
@@ -18,7 +18,7 @@ export async function weighBundle(program: BuiltProgram): Promise<BundleWeight> 
   return { bytes: output.bytes, modules };
 }
 
-/** Size of each bundle, and of how many modules it is made. */
+/** Measures each bundle's size and module count. */
 export async function measureBundles(): Promise<readonly Figure[]> {
   const weights = await Promise.all(
     programs.map(async (program) => ({ of: program.name, ...(await weighBundle(program)) })),

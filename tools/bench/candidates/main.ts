@@ -1,6 +1,6 @@
 /**
- * Candidates for one Lease by LeaderElector, with the agent's settings; tools/bench/peers/client-go is the same by
- * client-go. Each says in a line of JSON whom it follows and when it leads. SIGTERM ends them in good order.
+ * Runs LeaderElector candidates for one Lease, with the agent's settings; tools/bench/peers/client-go is the client-go
+ * equivalent. Each candidate prints a JSON line when it leads or follows a leader. SIGTERM stops them gracefully.
  *
  * node tools/bench/candidates/main.ts --kubeconfig FILE --namespace NS --name LEASE --identity PREFIX [--candidates N]
  */
@@ -36,7 +36,7 @@ async function stand(candidate: string): Promise<void> {
     log: createLog({ level: "error", base: { candidate }, context: () => ({}) }),
     lease: { namespace, name },
     identity: candidate,
-    // Agents may not, but the peer does; what follows is the same.
+    // Agents may not create the Lease, but client-go does. The election is otherwise the same.
     create: true,
     lead: async (_term, signal) => {
       if (!signal.aborted) await once(signal, "abort");

@@ -24,11 +24,11 @@ const starts = 10;
 
 interface Run {
   readonly seconds: number;
-  /** MB: the most that was resident. */
+  /** Peak resident memory, in MB. */
   readonly memory: number;
 }
 
-/** Runs the command line to its end. */
+/** Runs the CLI until it exits. */
 async function run(args: readonly string[], environment: Readonly<Record<string, string>>): Promise<Run> {
   const began = performance.now();
   const child = spawn(process.execPath, ["dist/cli.js", ...args], { env: environment, stdio: "ignore" });
@@ -41,7 +41,7 @@ async function run(args: readonly string[], environment: Readonly<Record<string,
   return { seconds: (performance.now() - began) / 1_000, memory: (peak * 1_024) / 1e6 };
 }
 
-/** What an agent says of itself beside its Core, when it sees all validators. */
+/** The status that an agent with a Core reports once it sees all validators. */
 async function learnStatus(api: MemoryApi, fleet: ValidatorFleet): Promise<unknown> {
   const address = `${fleet.address(0, 0)}:11625`;
   const passphrase = knownPassphrases.get("testnet") ?? "";
@@ -64,7 +64,7 @@ async function learnStatus(api: MemoryApi, fleet: ValidatorFleet): Promise<unkno
   }
 }
 
-/** The command line as a program: its start alone, and `status` of a fleet in memory in which every agent answers. */
+/** Measures the CLI process: startup only, and `status` on an in-memory fleet in which every agent responds. */
 export async function measureCli({ rounds }: { readonly rounds: number }): Promise<readonly Figure[]> {
   const api = new MemoryApi({ clock });
   const fleet = new ValidatorFleet(api, "validators");

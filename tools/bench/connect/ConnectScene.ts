@@ -14,14 +14,14 @@ import { eventually } from "../../../test/lib/runtime/eventually.ts";
 import { Program } from "../measure/Program.ts";
 import type { BenchServer } from "../server/openServer.ts";
 
-/** Milliseconds between two looks at the fake network. */
+/** Milliseconds between polls of the fake network. */
 const lookEvery = 2;
 
 interface Lease extends KubeObject {
   readonly spec: { readonly holderIdentity?: string };
 }
 
-/** Agents that start at a time: the machine has few processors. */
+/** How many agents start at once: the machine has few CPUs. */
 const starting = 10;
 
 /** A Core and its agent. */
@@ -29,7 +29,7 @@ export interface Validator {
   readonly pod: string;
   readonly core: FakeCore;
   agent: Program;
-  /** When its agent logged each of these last: milliseconds since 1970. */
+  /** When its agent last logged each event, in milliseconds since 1970. */
   readonly logged: Map<string, number>;
 }
 
@@ -39,7 +39,7 @@ export interface Connected {
   readonly seen: number;
   /** The agent asked Core for its connections, and planned. */
   readonly planned: number;
-  /** Core was told to connect. */
+  /** Core received the connect request. */
   readonly dialed: number;
   /** Core had authenticated the validator. */
   readonly authenticated: number;
@@ -59,7 +59,7 @@ export class ConnectScene {
     this.#bundle = bundle;
   }
 
-  /** Starts `count` validators with agents, `more` without; resolves once each Core has all peers that it is to have. */
+  /** Starts `count` validators with agents and `more` without. Resolves once each Core has all its expected peers. */
   async start(count: number, more: number): Promise<void> {
     const { fleet } = this.#server;
     for (let index = count; index < count + more; index += 1)
@@ -91,7 +91,7 @@ export class ConnectScene {
     });
   }
 
-  /** A new agent beside a Core whose agent has ended. */
+  /** Starts a new agent for a Core whose agent has exited. */
   async restart(validator: Validator): Promise<void> {
     const { core, logged } = validator;
     validator.agent = await this.#startAgent(this.#validators.indexOf(validator), core.url, logged);
@@ -108,8 +108,8 @@ export class ConnectScene {
   }
 
   /**
-   * Gives a validator its next address. Resolves once each Core that was connected to it is so again, except for one,
-   * with how that went.
+   * Moves a validator to its next address. Resolves with the timings once every Core that was connected to it, other
+   * than `except`, has reconnected.
    */
   async move(index: number, generation: number, except?: Validator): Promise<readonly Connected[]> {
     const [before, address] = [generation - 1, generation].map(
@@ -183,7 +183,7 @@ export class ConnectScene {
   }
 }
 
-/** `began` and `authenticated` as of `performance.now()`. */
+/** `began` and `authenticated` are `performance.now()` timestamps. */
 function timesOf({ core, logged }: Validator, began: number, authenticated: number): Connected {
   const { requests } = core.model;
   const dialed = requests.findLastIndex(({ target }) => target.startsWith("/connect"));

@@ -1,12 +1,12 @@
 import type { ConnectScene, Validator } from "./ConnectScene.ts";
 
 export interface Disturbance {
-  /** Whose Core can't be expected to be told. */
+  /** A validator whose Core is not expected to get the new address. */
   readonly except?: Validator;
   readonly end?: () => Promise<void> | void;
 }
 
-/** Does something to the leader, right before a validator's address changes. */
+/** Disrupts the leader right before a validator's address changes. */
 export type LeaderFault = (scene: ConnectScene) => Promise<Disturbance>;
 
 export const leaderFaults = {
@@ -21,7 +21,7 @@ export const leaderFaults = {
     leader.agent.signal("SIGSTOP");
     return { except: leader, end: () => leader.agent.signal("SIGCONT") };
   },
-  /** The last, since it stays so. */
+  /** Must be last, because it can't be undone. */
   "list refused": async (scene) => {
     await scene.freezeList();
     return {};

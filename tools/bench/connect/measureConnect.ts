@@ -12,7 +12,7 @@ import { type LeaderFault, leaderFaults } from "./leaderFaults.ts";
 
 const run = promisify(execFile);
 
-/** Builds the agent of an earlier commit with the libraries of this one; resolves with the bundle's path. */
+/** Builds an earlier commit's agent with the current dependencies, and returns the bundle's path. */
 async function buildEarlier(commit: string): Promise<string> {
   const directory = await mkdtemp(join(tmpdir(), "bench-before-"));
   const archive = join(directory, "source.tar");
@@ -25,16 +25,16 @@ async function buildEarlier(commit: string): Promise<string> {
 
 interface ConnectSettings {
   readonly rounds: number;
-  /** Of an address, in each round, and under each fault of the leader. */
+  /** Address changes per round and per leader fault. */
   readonly changes: number;
-  /** A commit whose agent is measured beside today's. */
+  /** A commit whose agent is compared with the current agent. */
   readonly before: string | undefined;
 }
 
-/** Validators with agents; the leader is disturbed, and an earlier agent measured, with `usual` of them. */
+/** Numbers of validators with agents. Leader faults and the earlier agent are measured with `usual`. */
 const [usual, others] = [20, [3, 100, 300]];
 
-/** Seconds that the contract promises for the median and for 99 in 100, with `usual` validators. */
+/** The median and p99 that the contract promises with `usual` validators, in seconds. */
 const bars = { median: 1, p99: 2 };
 
 interface Contender {
@@ -42,13 +42,13 @@ interface Contender {
   readonly bundle: string;
   readonly validators: number;
   readonly rounds: number;
-  /** What is done to the leader, one after the other. */
+  /** The leader faults to inject, in order. */
   readonly faults: Readonly<Record<string, LeaderFault>>;
 }
 
 /**
- * From the change of a validator's slice until each Core that is to be connected to it has authenticated it at its new
- * address, on a real API server, with agents as processes beside fake Cores.
+ * Measures the time from a change to a validator's slice until every Core that should connect to it has authenticated
+ * it at its new address. Uses a real API server, agent processes and fake Cores.
  */
 export async function measureConnect(
   settings: ConnectSettings,
@@ -59,7 +59,7 @@ export async function measureConnect(
   const { undisturbed } = leaderFaults;
   const today = { name: "agent", bundle: "dist/agent.js" };
   const contenders: Contender[] = [{ ...today, validators: usual, rounds, faults: leaderFaults }];
-  // Of an earlier agent's leader nothing is asked, as some wait for a leader for ever.
+  // Inject no leader faults for an earlier agent: some versions wait for a leader forever.
   if (before !== undefined)
     contenders.push({
       name: "before",
@@ -83,7 +83,7 @@ export async function measureConnect(
   return figures;
 }
 
-/** What a change goes through, with the moments between which it does. */
+/** The stages of a change, each with its duration. */
 export const stages = {
   "slice to picture": ({ seen }) => seen,
   "picture to plan": ({ seen, planned }) => planned - seen,
@@ -113,7 +113,7 @@ function figuresOf(
   ];
 }
 
-/** One round, by what was done to the leader. */
+/** Runs one round and returns the results by leader fault. */
 async function measureRound(
   { bundle, faults, validators }: Contender,
   { changes }: ConnectSettings,

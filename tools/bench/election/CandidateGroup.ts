@@ -21,7 +21,7 @@ class Candidate {
     this.#program.onLine((line) => this.#hear(JSON.parse(line) as Word));
   }
 
-  /** `performance.now()` when it said that it leads; undefined when it does not. */
+  /** `performance.now()` when it reported becoming leader; undefined if it is not the leader. */
   ledAt(): number | undefined {
     return this.#ledAt;
   }
@@ -41,10 +41,10 @@ class Candidate {
   }
 }
 
-/** Longer than either election's period of renewal, so that a leader is ended at any moment of it. */
+/** Longer than either election's renewal period, so that a leader can be stopped at any point in it. */
 const anyMoment = 5_000;
 
-/** Three candidates for a Lease of their own, each in its process. */
+/** Three candidates for a dedicated Lease, each in its own process. */
 export class CandidateGroup {
   readonly #contender: Contender;
   readonly #place: { readonly kubeconfig: string; readonly lease: string };
@@ -68,7 +68,7 @@ export class CandidateGroup {
     });
   }
 
-  /** Ends the leader at a random moment; resolves with the seconds until another one said that it leads. */
+  /** Stops the leader at a random moment and returns the seconds until another candidate reports that it leads. */
   async takeOver(signal: "SIGTERM" | "SIGKILL"): Promise<number> {
     await pass(Math.random() * anyMoment);
     const leader = this.#leader();
@@ -90,12 +90,12 @@ export class CandidateGroup {
   }
 }
 
-/** At once, so that the 15 s after each crash are waited for once for all of them. */
+/** Groups run concurrently, so that their 15 s waits after a crash overlap. */
 const groups = 8;
 
 /**
- * Seconds that a new leader took after the old one's end, at least `tries` times. Each round ends the leaders of eight
- * groups within five seconds, and starts others in their place only after all have a new one.
+ * Measures failover time in seconds, at least `tries` times. Each round stops the leaders of eight groups within five
+ * seconds, and starts replacements only after every group has a new leader.
  */
 export async function measureTakeOver(
   contender: Contender,

@@ -1,11 +1,11 @@
 import { Program } from "../measure/Program.ts";
 
-/** Which candidates a process is to hold, and for what. */
+/** The candidates that one process runs, and their Lease. */
 export interface Stand {
   readonly kubeconfig: string;
   /** Name of the Lease. */
   readonly lease: string;
-  /** What the candidates' names begin with. */
+  /** The prefix of the candidates' names. */
   readonly identity: string;
   readonly candidates: number;
 }

@@ -8,11 +8,11 @@ import { type Contender, contenders } from "./Contender.ts";
 import { leaseBytes, type Load, measureLoad } from "./measureLoad.ts";
 
 interface ElectionSettings {
-  /** Of A and B in turn, for what candidates cost. */
+  /** The number of alternating A/B rounds that measure the candidates' load. */
   readonly rounds: number;
-  /** Over which requests and bytes are counted. */
+  /** How long requests and bytes are counted. */
   readonly countSeconds: number;
-  /** Ends of a leader, for each signal; in eights. */
+  /** How many leaders are stopped with each signal, in batches of eight. */
   readonly tries: number;
 }
 
@@ -22,7 +22,7 @@ const signals = ["SIGTERM", "SIGKILL"] as const;
 
 const names = { agent: "agent", peer: "client-go" } as const;
 
-/** The election beside client-go's: how soon a leader is followed by another, and what candidates cost at rest. */
+/** Compares our election with client-go's: failover time, and the cost of idle candidates. */
 export async function measureElection(
   settings: ElectionSettings,
   binaries: { readonly controlPlane: string; readonly peer: string },
@@ -51,7 +51,7 @@ export async function measureElection(
 
 interface Scene {
   readonly server: Awaited<ReturnType<typeof openServer>>;
-  /** Bytes a second of the server's own Lease. */
+  /** Bytes per second for the server's own Lease. */
   readonly own: number;
   readonly sides: Readonly<Record<keyof typeof names, Contender>>;
 }
@@ -86,7 +86,7 @@ async function ownBytes(server: Scene["server"], seconds: number): Promise<numbe
   return ((await leaseBytes(server)) - before) / ((performance.now() - began) / 1000);
 }
 
-/** No slower than the peer; twice as fast. */
+/** The bar is to match the peer; the aim is to be twice as fast. */
 function beside(peer: readonly number[]): Pick<Figure, "bar" | "aim"> {
   const { median } = summarize(peer);
   return { bar: median, aim: median / 2 };

@@ -6,7 +6,7 @@ import type { BenchServer } from "../server/openServer.ts";
 import type { Contender } from "./Contender.ts";
 
 export interface Load {
-  /** A second, of all candidates. */
+  /** Per second, for all candidates together. */
   readonly requests: number;
   readonly bytes: number;
 }
@@ -19,12 +19,12 @@ export interface LoadOptions {
   readonly seconds: number;
 }
 
-/** Until their first requests, which are of another kind, are over. */
+/** Keeps the candidates' startup requests out of the measurement. */
 const settling = 5_000;
 
 /**
- * What so many candidates in one process, nothing happening, ask of the API server and are sent by it: requests as its
- * audit log has them, bytes as it counts them for Leases.
+ * Measures the API server load of idle candidates in one process. Requests come from the server's audit log, and
+ * response bytes from its metrics for Leases.
  */
 export async function measureLoad(contender: Contender, options: LoadOptions): Promise<Load> {
   const { server, audit, lease, candidates, seconds } = options;

@@ -2,7 +2,7 @@ import type { Figure } from "../Figure.ts";
 import { summarize } from "../measure/summarize.ts";
 import type { LinePanel } from "../render/drawLines.ts";
 
-/** Bytes of its values, at most. */
+/** The maximum size of a ConfigMap's values, in bytes. */
 const configMap = 1024 * 1024;
 
 /** The panels of the plot: medians by number of validators. */

@@ -12,18 +12,18 @@ import { SwapScene } from "../agent/SwapScene.ts";
 import { type BenchServer, openServer } from "../server/openServer.ts";
 
 export interface GrowthSettings {
-  /** Of each number of validators. */
+  /** Rounds for each number of validators. */
   readonly rounds: number;
-  /** Of calls to the webhook. */
+  /** How long the webhook is under load. */
   readonly loadSeconds: number;
 }
 
-/** Over which processor time at rest is counted. */
+/** How long idle CPU time is measured. */
 const restSeconds = 15;
 
 export interface AgentGrowth {
   readonly validators: number;
-  /** One a round. */
+  /** One entry per round. */
   readonly leader: readonly Rest[];
   readonly follower: readonly Rest[];
   /** Bytes of the ConfigMap's values, as published. */
@@ -34,7 +34,7 @@ interface ConfigMap extends KubeObject {
   readonly data?: Readonly<Record<string, string>>;
 }
 
-/** Two agents, one of which leads, on a kube-apiserver with more and more validators, their Core healthy. */
+/** Measures a leader and a follower with a healthy Core, on a kube-apiserver with a growing number of validators. */
 export async function measureAgentGrowth(
   sizes: readonly number[],
   settings: GrowthSettings,
@@ -71,7 +71,7 @@ async function oneRound(
   directory: string,
   validators: number,
 ): Promise<{ readonly leader: Rest; readonly follower: Rest }> {
-  // The API server's validators have other addresses than the scene's: further Cores answer at the last of them.
+  // The API server's validator addresses differ from the scene's: extra Cores cover the last addresses.
   const scene = await SwapScene.open(directory, validators, Math.ceil(validators / 40) + 1);
   const { kubeconfig } = server;
   const shared = { kubeconfig, directory, coreUrl: scene.url, maxDialedPeers: 8 };

@@ -26,12 +26,12 @@ const part = "growth";
 /** Numbers of validators. */
 const sizes = [3, 30, 300, 1_000, 3_000];
 
-/** Kubernetes takes no longer name of a pod in a StatefulSet, and none of a namespace. */
+/** The Kubernetes limit on the names of StatefulSet pods and namespaces. */
 const longestName = 63;
 
 const testnet = "Test SDF Network ; September 2015";
 
-/** What agent, document and webhook cost by the number of validators. */
+/** Measures the cost of the agent, the document and the webhook by number of validators. */
 export async function measureGrowth(
   settings: GrowthSettings,
   controlPlane: string,

@@ -28,9 +28,7 @@ const system = "stellar-system";
 
 const name = "stellar-peers";
 
-/**
- * The webhook with its provisioner, which copies a longer and longer list into a namespace: reviews of 10 KB meanwhile.
- */
+/** Measures the webhook on 10 KB reviews while its provisioner copies a growing list into a namespace. */
 export async function measureWebhookGrowth(
   sizes: readonly number[],
   settings: GrowthSettings,
@@ -67,13 +65,13 @@ export async function measureWebhookGrowth(
   return growth;
 }
 
-/** Resolves once the copy is there, too. */
+/** Publishes the list and waits for its copy to update. */
 async function publish({ api }: Plane, validators: number, revision: string): Promise<void> {
   const peers = Array.from({ length: validators }, (_, index) => makeValidator(index + 1));
   const { data, metadata } = makeStored(peers, revision);
   const reference = { apiVersion: "v1", kind: "ConfigMap", namespace: system, name };
   const body = { data, metadata: { annotations: metadata.annotations } };
-  // It is the provisioner that makes the list's ConfigMap, once it is elected.
+  // The provisioner creates the list's ConfigMap once it is elected.
   await eventually("there is a list", 30_000, async () => {
     await api.patch(reference, { type: "merge", body }, deadline());
     return true;

@@ -23,7 +23,7 @@ interface Run {
   readonly bytes: number;
 }
 
-/** Milliseconds of each call. */
+/** Returns each call's duration in milliseconds. */
 async function measure(handler: ReviewHandler, { seconds, rate, bytes }: Run): Promise<Float64Array> {
   const body = makeReview(bytes);
   const took = new Float64Array(seconds * rate);

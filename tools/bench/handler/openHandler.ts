@@ -30,7 +30,7 @@ export function makeReview(bytes: number): Buffer {
         },
       ],
     },
-    // As the API server writes each pod.
+    // The API server includes this in every pod.
     status: {},
   };
   while (JSON.stringify(pod).length < bytes)
@@ -47,7 +47,7 @@ export function makeReview(bytes: number): Buffer {
   return Buffer.from(JSON.stringify({ apiVersion: "admission.k8s.io/v1", kind: "AdmissionReview", request }));
 }
 
-/** The webhook's handler as it is in service, in an enabled namespace; its log goes nowhere, but is written. */
+/** The webhook's handler as in production, in an enabled namespace. Log lines are written and discarded. */
 export function openHandler(): ReviewHandler {
   const { settings } = parseInjectionSettings({ AGENT_IMAGE: "registry.example/agent:1" }, "1");
   const namespace = { name: "validators", labels: { [labels.injection]: "enabled" } };

@@ -14,17 +14,17 @@ import type { Figure } from "../Figure.ts";
 import { Program } from "../measure/Program.ts";
 import { summarize } from "../measure/summarize.ts";
 
-/** Who adds the agent in the namespace of that name. */
+/** The injection methods; each has a namespace with the same name. */
 const ways = ["none", "webhook", "policy"] as const;
 
 type Way = (typeof ways)[number];
 
-/** Created in each namespace in a round. */
+/** Pods created per namespace and round. */
 const pods = 200;
 
 const options = { signal: new AbortController().signal };
 
-/** One validator, stored for good. Resolves with the milliseconds that it took. */
+/** Creates one validator pod (not a dry run) and returns the duration in milliseconds. */
 async function createPod(api: KubeApi, way: Way, name: string): Promise<number> {
   const resources = { requests: { cpu: "1", memory: "1Gi" }, limits: { memory: "2Gi" } };
   const containers = [{ name: "core", image: "registry.example/core:1", resources }];
@@ -77,8 +77,8 @@ function figuresOf(took: ReadonlyMap<Way, readonly (readonly number[])[]>): read
 }
 
 /**
- * What webhook and policy add to the creation of a pod. One client creates pods in three namespaces of one API server
- * in turn, so that all three share what else the machine does. Each value is that of a round.
+ * Measures the latency that the webhook and the policy add to pod creation. One client alternates among three
+ * namespaces on one API server, so that background load affects all three equally. Each value is one round.
  */
 export async function measureInjection(
   { rounds }: { readonly rounds: number },

@@ -5,7 +5,7 @@ import { get as getSecure } from "node:https";
 import { createInterface } from "node:readline";
 import { setTimeout as pass } from "node:timers/promises";
 
-/** Whether a GET of `url` is answered 200 within a second; `ca` in PEM where that is HTTPS. */
+/** Whether a GET of `url` returns 200 within a second. For HTTPS, `ca` is the CA in PEM. */
 async function isAnswering(url: string, ca?: string): Promise<boolean> {
   const options = { agent: false, signal: AbortSignal.timeout(1000), ...(ca !== undefined && { ca }) };
   return new Promise((resolve) => {
@@ -19,14 +19,14 @@ async function isAnswering(url: string, ca?: string): Promise<boolean> {
 }
 
 export interface Memory {
-  /** MB of a million bytes. */
+  /** In MB (1,000,000 bytes). */
   readonly resident: number;
   readonly anonymous: number;
 }
 
 const kibibytesToMb = 1024 / 1e6;
 
-/** Reads the text of /proc/PID/smaps_rollup. Throws when it says nothing of memory, as for a process that has ended. */
+/** Parses /proc/PID/smaps_rollup. Throws if the memory fields are missing, as for a process that has exited. */
 export function parseMemory(rollup: string): Memory {
   const field = (name: string): number => {
     const [, digits] = new RegExp(`^${name}:\\s+(\\d+) kB$`, "m").exec(rollup) ?? [];
@@ -36,12 +36,12 @@ export function parseMemory(rollup: string): Memory {
   return { resident: field("Rss"), anonymous: field("Anonymous") };
 }
 
-/** Milliseconds in which Linux counts: USER_HZ is 100 on every platform that Node runs on. */
+/** Milliseconds per Linux clock tick: USER_HZ is 100 on every platform that Node runs on. */
 const tick = 10;
 
-/** Milliseconds of processor time, user and system, from the text of /proc/PID/stat. */
+/** Parses user plus system CPU time, in milliseconds, from /proc/PID/stat. */
 export function parseProcessorTime(stat: string): number {
-  // The program's name stands in parentheses and may hold anything, blanks and parentheses too.
+  // The program's name is in parentheses and may contain anything, including spaces and parentheses.
   const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
   const ticks = Number(fields[11]) + Number(fields[12]);
   if (!Number.isFinite(ticks)) throw new Error("stat has no utime and stime");
@@ -54,14 +54,14 @@ process.once("exit", () => {
   for (const child of running) child.kill("SIGKILL");
 });
 
-/** A program that is measured from outside, by /proc: Linux alone. It never outlives this process. */
+/** A program that is measured through /proc (Linux only). It never outlives this process. */
 export class Program {
   readonly #child: ChildProcess;
   readonly #ended: Promise<void>;
   readonly #began = performance.now();
   #said = "";
 
-  /** `output: "dropped"`: what it says goes nowhere, where reading it would take a processor's time. */
+  /** `output: "dropped"` discards the program's output, to save the CPU time of reading it. */
   constructor(
     command: string,
     args: readonly string[],
@@ -91,8 +91,8 @@ export class Program {
   }
 
   /**
-   * Seconds from its start until `url` answered 200; `ca` in PEM where that is HTTPS. Rejects with what it said when
-   * that takes over 30 s.
+   * Returns the seconds from startup until `url` returned 200. For HTTPS, `ca` is the CA in PEM. Rejects with the
+   * program's output after 30 s.
    */
   async ready(url: string, ca?: string): Promise<number> {
     for (;;) {

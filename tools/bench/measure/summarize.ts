@@ -1,4 +1,4 @@
-/** The value at a share between 0 and 1, by nearest rank, of values in ascending order. Throws without values. */
+/** The nearest-rank quantile (`share` is 0 to 1) of values in ascending order. Throws if there are no values. */
 export function quantile(sorted: Float64Array, share: number): number {
   const value = sorted[Math.max(0, Math.ceil(share * sorted.length) - 1)];
   if (value === undefined) throw new Error("nothing was measured");
@@ -13,7 +13,7 @@ interface Summary {
   readonly most: number;
 }
 
-/** Median as the mean of the two in the middle, the 99th percentile as the nearest rank. Throws without values. */
+/** The median is the mean of the two middle values; p99 uses the nearest rank. Throws if there are no values. */
 export function summarize(values: readonly number[]): Summary {
   const sorted = values.toSorted((one, other) => one - other);
   const at = (rank: number): number => {

@@ -7,7 +7,7 @@ function pinned(directory: string, name: string, expected: number, path = "."): 
   return { folder: "bench", assets: false, modules };
 }
 
-/** Candidates by client-go's tools/leaderelection. */
+/** Candidates that use client-go's tools/leaderelection. */
 export const clientGo = pinned("client-go", "client-go-candidates", 60);
 
 export const configReloader = pinned(

@@ -8,8 +8,8 @@ import { promisify } from "node:util";
 const files = ["package.json", "package-lock.json", "main.js"];
 
 /**
- * The folder of pepr and its module, as pinned in the folder beside this file: from the cache, else installed there now
- * with npm. Outside the repository, whose checks would look into its node_modules. Rejects with npm's complaint.
+ * Returns the cache folder with pepr and its module, as pinned in `pepr/`, and installs them with npm if needed. The
+ * folder is outside the repository, whose checks would scan its node_modules. Rejects with npm's error message.
  */
 export async function preparePepr(environment: NodeJS.ProcessEnv): Promise<string> {
   const hash = createHash("sha256");

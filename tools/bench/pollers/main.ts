@@ -1,7 +1,7 @@
 /**
- * The plain pattern, several pods of it in this process, each with a connection of its own: every 30 s a list of all
- * StellarNodes, then one GET for each node, one after the other, of the object that holds its address: its slice. Lists
- * come compressed, as the agent's do. Says in a line of JSON how long each round took.
+ * The polling baseline: simulates several pods in this process, each with its own connection. Every 30 s, each pod
+ * lists all StellarNodes, then gets each node's slice in turn for its address. List responses are compressed, as for
+ * the agent. Prints each round's duration as a JSON line.
  *
  *   node tools/bench/pollers/main.ts --kubeconfig FILE --count N
  */
@@ -33,7 +33,7 @@ async function poll(index: number): Promise<void> {
     clock,
     connection: loadKubeConnection({ clock, kubeconfig: values.kubeconfig }),
   });
-  // Pods start at moments of their own.
+  // Pods start at different times.
   let next = performance.now() + (index / count) * period;
   for (;;) {
     await clock.sleep(next - performance.now(), signal);

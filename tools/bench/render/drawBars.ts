@@ -4,21 +4,21 @@ import { summarize } from "../measure/summarize.ts";
 
 const [barWidth, rowHeight, top] = [260, 26, 44];
 
-/** Of a character, on average, and of the longest value behind a bar. */
+/** The average width of a character, and the width of the longest value after a bar. */
 const [characterWidth, valueWidth] = [7, 110];
 
 const products: ReadonlySet<string> = new Set(["agent", "webhook", "cli"]);
 const colours = { product: "#0b7285", peer: "#868e96", text: "#868e96" };
 
-/** Those that have another one of their kind, next to it. */
+/** Returns the figures that have a counterpart to compare with, grouped together. */
 export function comparedFigures(figures: readonly Figure[]): readonly Figure[] {
   const kinds = Map.groupBy(figures, ({ at, what }) => `${what} ${at ?? ""}`);
   return [...kinds.values()].filter((alike) => alike.length > 1).flat();
 }
 
 /**
- * Medians as bars, an SVG for light and dark pages alike. Bars of one `what` share a scale of their own, since units
- * differ. The same figures give the same bytes.
+ * Draws medians as bars, in an SVG for both light and dark pages. Each `what` has its own scale, since units differ.
+ * The output is deterministic.
  */
 export function drawBars(title: string, figures: readonly Figure[]): string {
   const height = top + figures.length * rowHeight + 8;

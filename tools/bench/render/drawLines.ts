@@ -2,7 +2,7 @@ import { escapeXml } from "../../../cli/report/renderGraph.ts";
 
 interface PlotLine {
   readonly name: string;
-  /** In ascending order of x; those that are not positive have no place on axes that are logarithms. */
+  /** In ascending order of x. Points that are not positive can't be drawn on logarithmic axes. */
   readonly points: readonly { readonly x: number; readonly y: number }[];
 }
 
@@ -10,11 +10,11 @@ interface PlotLine {
 export interface LinePanel {
   readonly title: string;
   readonly lines: readonly PlotLine[];
-  /** A line across, which must not be passed. */
+  /** A horizontal line that values must not exceed. */
   readonly limit?: { readonly name: string; readonly y: number };
 }
 
-/** Values to positions, evenly by their logarithm. */
+/** Maps values to positions on a logarithmic scale. */
 export class LogScale {
   readonly #low: number;
   readonly #perDecade: number;
@@ -35,7 +35,7 @@ export class LogScale {
     return this.#start + (Math.log10(value) - this.#low) * this.#perDecade;
   }
 
-  /** 1, 2 and 5 times the powers of ten within; every third of them, the powers, where those are four or more. */
+  /** 1, 2 and 5 times each power of ten in range, or only the powers if there are four or more. */
   ticks(): readonly number[] {
     const powers: number[] = [];
     for (let power = Math.floor(this.#low); 10 ** power <= this.most; power += 1) powers.push(10 ** power);
@@ -47,7 +47,7 @@ export class LogScale {
   }
 }
 
-/** Positions near those given, in the same order of size, that are at least `gap` apart: so that labels can be read. */
+/** Moves positions at least `gap` apart, keeping their order, so that labels don't overlap. */
 export function spreadLabels(positions: readonly number[], gap: number): readonly number[] {
   const placed = [...positions];
   const order = [...positions.keys()].sort((one, other) => (positions[one] ?? 0) - (positions[other] ?? 0));
@@ -56,7 +56,7 @@ export function spreadLabels(positions: readonly number[], gap: number): readonl
     last = Math.max(positions[index] ?? 0, last + gap);
     placed[index] = last;
   }
-  // What was pushed down altogether is shared out to both sides.
+  // Spread the total downward shift over both directions.
   const shift = Math.max(0, ...order.map((index) => (placed[index] ?? 0) - (positions[index] ?? 0))) / 2;
   return placed.map((position) => position - shift);
 }
@@ -65,7 +65,7 @@ const [width, height, top] = [440, 250, 44];
 
 const inner = { left: 52, right: 300, top: 34, bottom: 206 };
 
-/** Told apart also without colour, by their dashes. */
+/** Dash patterns distinguish the lines without color. */
 const dashes = ["", "7 3", "2 3", "9 3 2 3"];
 
 const style = `text{fill:#343a40}.grid{stroke:#dee2e6}.limit{stroke:#c92a2a}.limitText{fill:#c92a2a}
@@ -82,7 +82,7 @@ function positive({ points }: PlotLine): PlotLine["points"] {
   return points.filter(({ x, y }) => x > 0 && y > 0);
 }
 
-/** Half as much room again below the least and above the most. */
+/** Leaves a 50% margin below the minimum and above the maximum. */
 function scales({ lines, limit }: LinePanel): { readonly x: LogScale; readonly y: LogScale } {
   const points = lines.flatMap((line) => positive(line));
   if (points.length === 0) throw new Error("there is nothing to draw");
@@ -138,7 +138,7 @@ function drawLine(
   ];
 }
 
-/** Lines over axes that are logarithms, an SVG for light and dark pages alike. The same panels give the same bytes. */
+/** Draws lines on logarithmic axes, in an SVG for both light and dark pages. The output is deterministic. */
 export function drawLines(title: string, below: string, panels: readonly LinePanel[]): string {
   const rows = Math.ceil(panels.length / 2);
   const bottom = top + rows * height;

@@ -4,7 +4,7 @@ import { summarize } from "../measure/summarize.ts";
 
 const heads = ["part", "what", "of", "median", "least to most", "times", "bar", "aim", "verdict"];
 
-/** Three digits that count. */
+/** Three significant digits; values of 100 or more are rounded to an integer. */
 function digits(value: number): string {
   if (value === 0) return "0";
   return Math.abs(value) >= 100 ? value.toFixed(0) : String(Number(value.toPrecision(3)));

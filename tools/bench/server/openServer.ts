@@ -18,7 +18,7 @@ export interface BenchServer extends RunningControlPlane {
   readonly close: () => Promise<void>;
 }
 
-/** A kube-apiserver with so many validators, an empty list and a free Lease. */
+/** Starts a kube-apiserver with the given number of validators, an empty list and a free Lease. */
 export async function openServer(
   binaries: string,
   validators: number,

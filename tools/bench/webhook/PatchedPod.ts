@@ -1,7 +1,7 @@
 import { applyPatch, type Operation } from "rfc6902";
 import { labels } from "../../../lib/contract/names.ts";
 
-/** A pod, as far as what a webhook adds to it is read. */
+/** The pod fields that a webhook adds to. */
 export interface PatchedPod {
   readonly metadata: {
     readonly labels?: Readonly<Record<string, string>>;
@@ -15,8 +15,8 @@ interface Answer {
 }
 
 /**
- * The pod of a review as the API server makes it out of a webhook's answer, both as JSON, without the annotation by
- * which pepr marks what it changed. Throws when there is no patch, or none that fits.
+ * Applies a webhook's response to the review's pod as the API server does; both arguments are JSON. Removes pepr's
+ * marker annotation. Throws if the patch is missing or does not apply.
  */
 export function readPatchedPod(review: string, answer: string): PatchedPod {
   const { patchType, patch } = (JSON.parse(answer) as Answer).response ?? {};
@@ -29,9 +29,9 @@ export function readPatchedPod(review: string, answer: string): PatchedPod {
   return object;
 }
 
-/** What a pod of a validator gets, as data for peers that make the same patch. */
+/** The additions to a validator's pod, as input for peers that make the same patch. */
 export interface Addition {
-  /** Labels that such a pod has. */
+  /** The labels that select validator pods. */
   readonly selector: Readonly<Record<string, string>>;
   readonly labels: Readonly<Record<string, string>>;
   readonly annotations: Readonly<Record<string, string>>;
@@ -45,7 +45,7 @@ function added(before: Strings = {}, after: Strings = {}): Strings {
   return Object.fromEntries(Object.entries(after).filter(([name]) => !Object.hasOwn(before, name)));
 }
 
-/** What a webhook added to the pod of a review, which is JSON. */
+/** Returns a webhook's additions to the pod in `review`, a JSON string. */
 export function readAddition(review: string, after: PatchedPod): Addition {
   const before = (JSON.parse(review) as { readonly request: { readonly object: PatchedPod } }).request.object;
   return {

@@ -7,9 +7,9 @@ import { type LoadResult, runLoad } from "./runLoad.ts";
 
 export interface Cell {
   readonly connections: number;
-  /** Of the review, in KB. */
+  /** The review's size, in KB. */
   readonly size: number;
-  /** Milliseconds of processor time a call. */
+  /** Milliseconds of CPU time per call. */
   readonly processor: number;
   readonly result: LoadResult;
 }
@@ -25,19 +25,19 @@ export interface LoadPlan {
   readonly connections: readonly number[];
   /** A review by its size in KB. */
   readonly reviews: ReadonlyMap<number, Buffer>;
-  /** Of each of their combinations. */
+  /** The duration of each combination of connections and review size. */
   readonly seconds: number;
 }
 
 const settling = 4_000;
 
-/** Seconds before each load, in which nothing is counted. */
+/** Seconds of unmeasured warm-up before each load. */
 const warming = 1;
 
 /**
- * One round with webhooks that were started just now: at rest, under each load, and after it. Under each load they take
- * turns, so that what else the machine does meanwhile meets all of them. The first load is made once more beforehand,
- * uncounted: else it alone would meet programs of which little is compiled yet.
+ * Measures newly started webhooks for one round: idle, under each load, and afterward. They take turns under each load,
+ * so that background activity affects them all. The first load also runs once as a warm-up; otherwise only that load
+ * would hit mostly uncompiled code.
  */
 export async function measureRound(
   webhooks: readonly RunningWebhook[],

@@ -26,7 +26,7 @@ const sizes = [2, 10, 100];
 
 export interface WebhookBenchSettings {
   readonly rounds: number;
-  /** Of load for each number of connections and each size. */
+  /** The load duration for each number of connections and each size. */
   readonly loadSeconds: number;
 }
 
@@ -37,7 +37,7 @@ export interface WebhookBenchPlaces {
   readonly pepr: string;
 }
 
-/** The webhook beside pepr and a webhook on controller-runtime, each with the same reviews, in turn. */
+/** Compares the webhook with pepr and a controller-runtime webhook, sending each the same reviews in turn. */
 export async function measureWebhook(
   settings: WebhookBenchSettings,
   places: WebhookBenchPlaces,
@@ -91,7 +91,7 @@ async function patchAll(
   return pods;
 }
 
-/** Starts them one after the other, and ends all of them. */
+/** Starts the contenders one at a time, runs `work`, and stops them all. */
 async function using<T>(
   contenders: readonly Contender[],
   work: (running: readonly RunningWebhook[]) => Promise<T>,

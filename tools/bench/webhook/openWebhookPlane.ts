@@ -2,7 +2,7 @@ import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
 import { startControlPlane } from "../../../test/control-plane/startControlPlane.ts";
 import { type Plane, RealPlane } from "../../../test/lab/stage/planes.ts";
 
-/** The kind in which pepr's admission controller keeps its state, and which it waits for before it answers. */
+/** The CRD for the state of pepr's admission controller, which waits for it before serving requests. */
 const peprStore = {
   apiVersion: "apiextensions.k8s.io/v1",
   kind: "CustomResourceDefinition",

@@ -7,10 +7,7 @@ import type { Contender } from "./Contender.ts";
 
 const name = "stellar-peer-discovery";
 
-/**
- * The webhook's bundle with the flags of its image, told what the chart in `namespace` tells it, with the chart's
- * rights.
- */
+/** The webhook's bundle with its image's flags, and the settings and rights from the chart in `namespace`. */
 export function ownContender(plane: Plane, namespace: string, directory: string): Contender {
   return {
     name: "webhook",
@@ -26,7 +23,7 @@ export function ownContender(plane: Plane, namespace: string, directory: string)
   };
 }
 
-/** What the API server would trust the webhook by. */
+/** The caBundle that the API server would use to verify the webhook. */
 async function readBundle({ api }: Plane): Promise<string> {
   const reference = {
     apiVersion: "admissionregistration.k8s.io/v1",

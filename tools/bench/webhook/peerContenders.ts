@@ -9,7 +9,7 @@ import type { Addition } from "./PatchedPod.ts";
 
 /** A certificate for 127.0.0.1 of the kind that the webhook makes for itself, for its peers. */
 export class PeerCertificate {
-  /** With tls.crt and tls.key. */
+  /** Contains tls.crt and tls.key. */
   readonly directory: string;
   /** PEM. */
   readonly ca: string;
@@ -29,8 +29,8 @@ export class PeerCertificate {
 }
 
 /**
- * The webhook of tools/bench/peers/controller-runtime, out of the folder of its binary: as one is usually written, with
- * the difference of two pods (`compared`), or with a patch that it writes itself (`direct`).
+ * Runs the tools/bench/peers/controller-runtime webhook from `folder`. It either diffs two pods, as such webhooks
+ * usually do (`compared`), or writes the patch itself (`direct`).
  */
 export function controllerRuntimeContender(options: {
   readonly folder: string;
@@ -89,8 +89,8 @@ export function bareNodeContender(options: {
 const apiPath = "bench";
 
 /**
- * The module of tools/bench/peers/pepr with the environment that pepr gives its admission pods, out of the folder that
- * it is installed in. Alone: the process that starts it in pepr's image, and stays beside it, is left out.
+ * Runs the tools/bench/peers/pepr module from `folder`, with the environment that pepr gives its admission pods. Omits
+ * the parent process that starts it and keeps running in pepr's image.
  */
 export function peprContender(options: {
   readonly folder: string;

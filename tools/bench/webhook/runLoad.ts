@@ -2,16 +2,16 @@ import { execFile } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 
-/** What one run of the load generator found, for calls that were made after its warm-up. */
+/** The results of one load generator run, excluding its warm-up. */
 export interface LoadResult {
   readonly callsPerSecond: number;
-  /** With those of the warm-up. */
+  /** Includes the warm-up calls. */
   readonly allCalls: number;
-  /** Milliseconds from a call's first byte to its answer's last. */
+  /** Milliseconds from the first byte of a request to the last byte of its response. */
   readonly p50: number;
   readonly p99: number;
   readonly p999: number;
-  /** Share of one processor that the generator itself took: near 1, it is what holds the server back. */
+  /** The fraction of one CPU that the generator used. Near 1, the generator is the bottleneck. */
   readonly busy: number;
 }
 
@@ -28,7 +28,7 @@ interface Load {
   readonly seconds: number;
 }
 
-/** Puts a webhook under load from a separate process. Rejects when an answer differs from the first. */
+/** Puts a webhook under load from a separate process. Rejects if a response differs from the first. */
 export async function runLoad(load: Load): Promise<LoadResult> {
   const args = Object.entries(load).map(([name, value]) => `--${name}=${value}`);
   const options = { timeout: (load.warm + load.seconds + 30) * 1000 };

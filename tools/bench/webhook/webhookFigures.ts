@@ -31,7 +31,7 @@ function eachFigures(of: string, rounds: readonly ContenderRound[]): Figure[] {
   ];
 }
 
-/** Of one number of connections and one size; `index` is that of its cell in each round. */
+/** The figures for one number of connections and one size; `index` selects that cell in each round. */
 function cellFigures(of: string, rounds: readonly ContenderRound[], index: number): Figure[] {
   const cells = rounds.flatMap(({ cells }) => cells[index] ?? []);
   const figure = (what: string, unit: string, read: (cell: Cell) => number): Figure[] =>
@@ -52,7 +52,7 @@ function cellFigures(of: string, rounds: readonly ContenderRound[], index: numbe
   ];
 }
 
-/** The product's values as multiples of a peer's, of the same round. */
+/** The product's values as multiples of a peer's values in the same round. */
 function against(
   rounds: Rounds,
   peer: string,
@@ -83,7 +83,7 @@ function against(
     });
 }
 
-/** What was measured of each, and how the product's compares with the bars. */
+/** Each webhook's figures, and how the product compares with the bars. */
 export function webhookFigures(rounds: Rounds): readonly Figure[] {
   const names = [...rounds.keys()];
   const indices = [...(rounds.get(own)?.[0]?.cells.keys() ?? [])];
@@ -104,7 +104,7 @@ export function webhookFigures(rounds: Rounds): readonly Figure[] {
 
 const shown = /^(calls|p99), (1|8|64) connections?, 10 KB$|^start to ready$|^resident memory/;
 
-/** Reviews of 10 KB alone, the usual size, so that the chart can be read; what is compared stands together. */
+/** Keeps only reviews of 10 KB, the usual size, so that the chart is readable. Groups comparable figures. */
 export function chartedWebhookFigures(figures: readonly Figure[]): readonly Figure[] {
   const kept = figures.filter(({ what }) => shown.test(what));
   return [...Map.groupBy(kept, ({ what }) => what).values()].flat();

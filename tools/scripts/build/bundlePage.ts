@@ -15,7 +15,7 @@ function bundle(entry: string): string {
   return outputFiles[0]?.text.trimEnd() ?? "";
 }
 
-/** The command line's page, from cli/page: what is part of cli.js. */
+/** Bundles the CLI's web page from cli/page, for embedding in cli.js. */
 export function bundlePage(): PageAssets {
   return {
     script: bundle("cli/page/main.ts"),

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { bundlePage } from "./bundlePage.ts";
 import type { BuiltProgram } from "./programs.ts";
 
-/** Modules of CommonJS that end up in an ES module still call `require` for Node's own. */
+/** CommonJS modules bundled into an ES module still call `require` for Node's built-in modules. */
 const banner = [
   'import { createRequire as bundleRequire } from "node:module";',
   "const require = bundleRequire(import.meta.url);",
@@ -17,8 +17,8 @@ const oldest = "22.22";
 const needed = `stellar-peers needs Node ${oldest} or later (https://nodejs.org)`;
 
 /**
- * The command line's first lines, behind `#!/bin/sh`. The first is a command to a shell and a comment to Node: an older
- * Node can't even read a module without an extension, such as a kubectl plugin. The second is for `node cli.js`.
+ * The CLI's first lines after `#!/bin/sh`. The first is a shell command that Node treats as a comment: an older Node
+ * can't even load a module without an extension, such as a kubectl plugin. The second is for `node cli.js`.
  */
 const versionCheck = [
   `":" //; case "$(node --version 2>&1)" in v22.2[2-9].*|v2[3-9].*|v[3-9][0-9].*) exec node "$0" "$@";; esac; echo "error: ${needed}" >&2; exit 2`,
@@ -26,7 +26,7 @@ const versionCheck = [
   "",
 ].join("\n");
 
-/** How one program is bundled. Names are kept, so that a stack trace says something without its source map too. */
+/** The esbuild options for one program. Keeps names, so that stack traces are useful without a source map. */
 export function bundleOptions(
   program: BuiltProgram,
   version: string,
@@ -56,7 +56,7 @@ export function bundleOptions(
 }
 
 /**
- * Loads Node's own modules by `require`. An `import` reads all their exports, which loads what is behind them: that of
+ * Loads Node's built-in modules with `require`. An `import` reads all their exports, including lazy ones: importing
  * `node:http` loads undici (Node 26, BuiltinModule.getESMFacade), 4 MB in each agent.
  */
 const requiredBuiltins: Plugin = {
@@ -83,7 +83,7 @@ const pureClientNode: Plugin = {
       if (pluginData === "resolving") return undefined;
       const ours = path.startsWith("@") || rest.importer.includes("@kubernetes/client-node");
       if (!ours) return undefined;
-      // Its own modules name each other's files: to ask esbuild about each of thousands takes most of a build.
+      // Its modules import each other by file name. Resolving thousands through esbuild would dominate the build.
       if (/^\..*\.js$/.test(path)) return { path: join(rest.resolveDir, path), sideEffects: false };
       const { importer, resolveDir, kind, namespace, with: attributes } = rest;
       const options = { importer, resolveDir, kind, namespace, with: attributes, pluginData: "resolving" };
@@ -92,7 +92,7 @@ const pureClientNode: Plugin = {
   },
 };
 
-/** What libraries import by name from each module that a program may do without. */
+/** The names that libraries import from each module that a program can omit. */
 const used: Readonly<Record<string, readonly string[]>> = {
   undici: ["Agent", "ProxyAgent", "fetch"],
   "socks-proxy-agent": ["SocksProxyAgent"],
@@ -110,9 +110,9 @@ function source(name: string): string {
 }
 
 /**
- * Puts a module that throws when it is used in the place of each of `names`. They come with the libraries, for what our
- * programs don't do, and take most of their memory. The build fails when an ES module imports more of them than `used`
- * says.
+ * Replaces each module in `names` with a stub that throws when used. Libraries import these modules for features that
+ * our programs don't use, and they would take most of the programs' memory. The build fails if an ES module imports a
+ * name that `used` does not list.
  */
 function unreachableModules(names: readonly string[]): Plugin {
   const filter = new RegExp(`^(${names.join("|")})$`);
@@ -126,12 +126,12 @@ function unreachableModules(names: readonly string[]): Plugin {
 }
 
 /**
- * Bundles a program into `out`; resolves with what esbuild says of it. Written beside its place and moved there: a
- * process that runs a bundle at that time keeps a whole one.
+ * Bundles a program into `out` and returns esbuild's metafile. Writes a temporary file and renames it, so that a
+ * running process never sees a partial bundle.
  */
 export async function bundleProgram(program: BuiltProgram, version: string, out: string): Promise<Metafile> {
   const { metafile, outputFiles } = await build({ ...bundleOptions(program, version, out), write: false });
-  // The map comes first, so that no bundle is there without its own.
+  // Write the source map first, so that no bundle exists without its map.
   for (const { contents, path } of outputFiles.toSorted((a, b) => b.path.length - a.path.length)) {
     const partial = `${path}.partial-${process.pid}`;
     try {

@@ -9,8 +9,8 @@ export interface BuiltProgram {
 }
 
 /**
- * What servers in pods do without: client-node's proxies and sign-ins of people, Fastify's schema compilers, tests and
- * plugins, and prom-client's exemplars.
+ * Modules that servers in pods don't need: client-node's proxies and user sign-in, Fastify's schema compilers, tests
+ * and plugins, and prom-client's exemplars.
  */
 const podless = [
   "undici",
@@ -26,7 +26,7 @@ const podless = [
   "@opentelemetry/api",
 ];
 
-/** What is built. People reach a cluster through proxies; pods do not. */
+/** The programs to build. People reach a cluster through proxies; pods do not. */
 export const programs: readonly BuiltProgram[] = [
   { name: "agent", entry: "agent/main.ts", without: podless },
   { name: "webhook", entry: "webhook/main.ts", without: podless },
@@ -36,8 +36,8 @@ export const programs: readonly BuiltProgram[] = [
 const packageOf = /^(?:.*\/)?node_modules\/(?:@[^/]+\/)?[^/]+/;
 
 /**
- * The folders of the packages whose code is in a bundle, sorted: by esbuild's account of its outputs, so that what was
- * resolved and then shaken off is not among them.
+ * The sorted folders of the packages with code in a bundle. Uses esbuild's output metadata, which excludes packages
+ * that tree shaking removed.
  */
 export function bundledFolders({ outputs }: Pick<Metafile, "outputs">): readonly string[] {
   const inputs = Object.values(outputs).flatMap((output) => Object.entries(output.inputs));

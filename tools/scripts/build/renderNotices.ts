@@ -1,19 +1,19 @@
 import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 
-/** A package of npm's that is part of a bundle. */
+/** An npm package that is part of a bundle. */
 export interface BundledPackage {
   readonly name: string;
   readonly version: string;
   /** SPDX expression. */
   readonly license: string;
-  /** Of its LICENSE and NOTICE files; empty where it has none. */
+  /** The text of its LICENSE and NOTICE files; empty if it has none. */
   readonly text: string;
 }
 
 const legal = /^(licen[cs]e|copying|notice)([-.].*)?$/i;
 
-/** Reads a package's folder. Rejects where it names no license: it must not be shipped then. */
+/** Reads a package's folder. Rejects if it declares no license, because we must not ship such a package. */
 export async function readBundledPackage(folder: string): Promise<BundledPackage> {
   const about = JSON.parse(await readFile(join(folder, "package.json"), "utf8")) as {
     readonly name: string;
@@ -29,7 +29,7 @@ export async function readBundledPackage(folder: string): Promise<BundledPackage
 
 const rule = "=".repeat(80);
 
-/** The notices that the licenses of bundled packages ask for, one after the other. */
+/** Concatenates the license notices of the bundled packages. */
 export function renderNotices(packages: readonly BundledPackage[]): string {
   const parts = packages.map(
     ({ name, version, license, text }) =>

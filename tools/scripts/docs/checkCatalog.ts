@@ -4,20 +4,18 @@ import type { MarkdownDocument } from "./readMarkdown.ts";
 
 /** Names of one kind that the code knows, and where the documentation lists them. */
 export interface Catalog {
-  /** Title of the section with their table; the names stand in backticks in its first column. */
+  /** Title of the section with their table, whose first column has the names in backticks. */
   readonly section: string;
   readonly entries: readonly CatalogEntry[];
 }
 
 export interface CatalogEntry {
   readonly name: string;
-  /** What its row must hold in backticks besides, such as its default. */
+  /** A value that its row must also contain in backticks, such as its default. */
   readonly value?: string;
 }
 
-/**
- * A sentence for each name that the code has and the section lacks, or the other way round, and for each wrong default.
- */
+/** Returns a message for each name that is only in the code or only in the section, and for each wrong default. */
 export function checkCatalog(document: MarkdownDocument, { section, entries }: Catalog): readonly string[] {
   const where = `${document.path}, "${section}"`;
   const found = document.sections.find(({ title }) => title === section);
@@ -34,7 +32,7 @@ export function checkCatalog(document: MarkdownDocument, { section, entries }: C
   return [...problems, ...[...rows.keys()].map((name) => `${where}: the code has no ${name}`)];
 }
 
-/** A sentence for each alert without a section of its name, and for each section named like an alert that is none. */
+/** Returns a message for each alert without a section, and for each section about a nonexistent alert. */
 export function checkAlerts(
   { path, sections }: MarkdownDocument,
   alerts: readonly string[],
@@ -49,10 +47,7 @@ export function checkAlerts(
   ];
 }
 
-/**
- * A sentence for each link to a file that is not there, or to a heading that its file lacks. Web addresses are not
- * asked.
- */
+/** Returns a message for each link to a missing file or heading. Does not check external URLs. */
 export function checkLinks(documents: readonly MarkdownDocument[], root: string): readonly string[] {
   const byPath = new Map(documents.map((document) => [document.path, document]));
   const problems: string[] = [];

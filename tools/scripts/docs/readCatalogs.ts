@@ -26,7 +26,7 @@ export async function readAlerts(): Promise<readonly string[]> {
   return [...text.matchAll(/^\s*- alert: (\S+)$/gm)].map(([, name = ""]) => name);
 }
 
-/** Paths that these servers' files give a handler to. */
+/** The paths for which these server files register a handler. */
 async function readEndpoints(...files: readonly string[]): Promise<readonly CatalogEntry[]> {
   const texts = await Promise.all(files.map(async (file) => readFile(file, "utf8")));
   return texts
@@ -34,10 +34,10 @@ async function readEndpoints(...files: readonly string[]): Promise<readonly Cata
     .map(([, name = ""]) => ({ name }));
 }
 
-/** As a field, or after the Event's type as an argument. */
+/** Matches a reason in a field, or in the argument after the Event's type. */
 const pattern = /(?:reason: |"(?:Normal|Warning)",\s*)"([A-Z][A-Za-z]+)"/g;
 
-/** Reasons of the Kubernetes Events that agents and webhook write: literals in the files that know of Events. */
+/** The reasons of the Kubernetes Events that agents and the webhook record, from literals in their source files. */
 async function readEventReasons(): Promise<readonly CatalogEntry[]> {
   const reasons = new Set<string>();
   for await (const path of glob("{agent,webhook}/**/*.ts")) {
@@ -48,7 +48,7 @@ async function readEventReasons(): Promise<readonly CatalogEntry[]> {
   return [...reasons].map((name) => ({ name }));
 }
 
-/** prom-client's own, of the process and of Node, which are documented there. */
+/** The default process and Node metrics, which prom-client documents. */
 const standard = /^(process|nodejs)_/;
 
 function names(registry: Registry): readonly CatalogEntry[] {
@@ -69,7 +69,7 @@ function named(names: readonly string[]): readonly CatalogEntry[] {
   return names.map((name) => ({ name }));
 }
 
-/** All that `docs/guide.md` must list, no more and no less, as the code has it. */
+/** The exact names that `docs/guide.md` must list, read from the code. */
 export async function readCatalogs(): Promise<readonly Catalog[]> {
   const metrics = readMetrics();
   return [

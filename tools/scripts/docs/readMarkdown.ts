@@ -1,31 +1,31 @@
 import { glob, readFile } from "node:fs/promises";
 import { sep } from "node:path";
 
-/** A Markdown file, as far as its links, headings, tables and command blocks go. */
+/** The links, headings and tables of a Markdown file. */
 export interface MarkdownDocument {
-  /** From the project's root, with `/`. */
+  /** Relative to the project's root, with `/` as the separator. */
   readonly path: string;
-  /** Targets of its links, as written; those in code are none. */
+  /** Its link targets, as written, except those inside code. */
   readonly links: readonly string[];
   readonly sections: readonly MarkdownSection[];
 }
 
-/** A heading and what stands below it, up to the next heading of whatever level. */
+/** A heading and its content, up to the next heading of any level. */
 interface MarkdownSection {
   readonly title: string;
-  /** What a link to it carries after `#`. */
+  /** The link fragment after `#`. */
   readonly anchor: string;
   readonly rows: readonly TableRow[];
 }
 
 interface TableRow {
-  /** What stands in backticks in the first cell. */
+  /** The names in backticks in the first cell. */
   readonly names: readonly string[];
   /** The whole line. */
   readonly text: string;
 }
 
-/** A heading's anchor by GitHub's rule: lower case, punctuation away, spaces to hyphens. */
+/** A heading's anchor by GitHub's rule: lowercase, no punctuation, hyphens for spaces. */
 function slug(title: string): string {
   return title
     .toLowerCase()
@@ -51,7 +51,7 @@ function readLinks(line: string): string[] {
   return [...prose.matchAll(/\]\(([^()\s]+)\)/g)].map(([, target = ""]) => target);
 }
 
-/** Reads a Markdown file; what stands in fenced blocks is neither heading, table nor link. */
+/** Parses a Markdown file, ignoring fenced code blocks. */
 export function readMarkdown(path: string, text: string): MarkdownDocument {
   const links: string[] = [];
   const sections: (MarkdownSection & { rows: TableRow[] })[] = [];

@@ -1,14 +1,14 @@
 import { readFile } from "node:fs/promises";
 import { format, type FormatConfig } from "oxfmt";
 
-/** A file that is made from another one and committed. */
+/** A file that is generated from a source file and committed. */
 export interface GeneratedFile {
   readonly path: string;
   readonly source: string;
   readonly content: string;
 }
 
-/** A generated file as the formatter leaves it. */
+/** Runs the formatter on a generated file. */
 export async function formatted(path: string, source: string, text: string): Promise<GeneratedFile> {
   const options = JSON.parse(await readFile(".oxfmtrc.json", "utf8")) as FormatConfig;
   const { code, errors } = await format(path, text, options);
@@ -18,13 +18,13 @@ export async function formatted(path: string, source: string, text: string): Pro
 
 /** A part of a Markdown page that is made from another file. */
 interface GeneratedPart {
-  /** It stands between `<!-- NAME: … -->` and `<!-- end of NAME -->`. */
+  /** The part goes between `<!-- NAME: … -->` and `<!-- end of NAME -->`. */
   readonly name: string;
   readonly source: string;
   readonly text: string;
 }
 
-/** The page with these parts in their places. Throws when it lacks one of these. */
+/** Returns the page with these parts filled in. Throws if a part's markers are missing. */
 export async function fillPage(
   path: string,
   parts: readonly GeneratedPart[],

@@ -6,7 +6,7 @@ function row({ path, holds, mayImport }: Folder): string {
   return `| \`${path}\` | ${holds} | ${allowed === "" ? "nothing" : allowed} |`;
 }
 
-/** The page on the architecture with its table of folders. Throws when it has no place for that. */
+/** The architecture page with its table of folders. Throws if the table's markers are missing. */
 export async function generateFoldersTable(): Promise<readonly GeneratedFile[]> {
   const text = ["| folder | holds | may import |", "| --- | --- | --- |", ...folders.map(row)].join("\n");
   return fillPage("ARCHITECTURE.md", [{ name: "folders", source: "test/architecture/folders.ts", text }]);

@@ -5,7 +5,7 @@ import type { GeneratedFile } from "./GeneratedFile.ts";
 
 const path = "charts/stellar-peer-discovery/templates/_injection-policy.generated.tpl";
 
-/** What the chart's injection policies make of a pod, and the keys of their parameter, from the webhook's own code. */
+/** Generates the rules and parameter keys of the chart's injection policies from the webhook's code. */
 export async function generateInjectionPolicy(): Promise<readonly GeneratedFile[]> {
   const { mutations, validations, ...decision } = injectionPolicy();
   const keys = Object.values(policySettings).map(({ key }) => key);

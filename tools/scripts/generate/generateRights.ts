@@ -7,7 +7,7 @@ interface Right {
   /** `ClusterRole NAME` or `Role NAME`. */
   readonly role: string;
   readonly resources: readonly string[];
-  /** Empty: all of them. */
+  /** Empty means all names. */
   readonly names: readonly string[];
   readonly verbs: readonly string[];
   /** The comment above the rule, as one line; empty: there is none. */
@@ -22,7 +22,7 @@ function texts(rule: YAMLMap, field: string): readonly string[] {
 function commentOf(rules: YAMLSeq, index: number): string {
   const rule = rules.items[index];
   const own = isMap(rule) ? rule.commentBefore : undefined;
-  // The parser takes the comment above a list's first item for the list's.
+  // The parser attaches the comment above a list's first item to the list.
   const text = own ?? (index === 0 ? rules.commentBefore : undefined) ?? "";
   return text.replaceAll(/\s*\n\s*/g, " ").trim();
 }
@@ -54,9 +54,9 @@ function readRights(manifests: string): readonly Right[] {
   );
 }
 
-/** Rendered with all options that ask for rights; a test holds that it is what the chart renders. */
+/** Rendered with all options that need rights; a test checks that it matches the chart. */
 const source = "test/charts/golden/everything.yaml";
-/** Not possible together with those. */
+/** Policy injection can't be combined with those options. */
 const policySource = "test/charts/golden/injection-policy.yaml";
 
 /** The chart's fullname in that rendering. */
@@ -64,7 +64,7 @@ const fullname = "peers";
 
 type Subject = "agents" | "webhook" | "viewers";
 
-/** Whose rights these are, and in which namespace, by role; without one, they are cluster-wide. */
+/** Each role's subject and namespace. A role without a namespace applies cluster-wide. */
 const subjects: Readonly<Record<string, readonly [who: Subject, where?: string]>> = {
   [`ClusterRole ${fullname}-agent`]: ["agents"],
   [`Role ${fullname}-agent`]: ["agents", "release's namespace"],
@@ -88,7 +88,7 @@ function tableOf(rights: readonly Right[], who: Subject): string {
   return ["| right to | verbs | why |", "| --- | --- | --- |", ...rows].join("\n");
 }
 
-/** The page on security with a table of each right. Throws when it has no place for that, or a right no reason. */
+/** The security page with its tables of rights. Throws if the markers are missing or a right has no reason. */
 export async function generateRights(): Promise<readonly GeneratedFile[]> {
   const common = readRights(await readFile(source, "utf8"));
   const known = new Set(common.map((right) => JSON.stringify(right)));

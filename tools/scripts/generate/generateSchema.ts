@@ -5,7 +5,7 @@ import { formatted, type GeneratedFile } from "./GeneratedFile.ts";
 
 const chart = "charts/stellar-peer-discovery";
 
-/** A value that becomes a variable of the webhook as it is, such as `(list "AGENT_RELOAD" $agent.reload)`. */
+/** Matches a value that is passed unchanged to the webhook, such as `(list "AGENT_RELOAD" $agent.reload)`. */
 const passed = /\(list "(\w+)" (?:\(int64 )?(\$agent|\.Values)\.([\w.]+)\)/g;
 
 interface Schema {
@@ -13,7 +13,7 @@ interface Schema {
 }
 
 /**
- * The schema of the chart's values. A value that the webhook gets as it is has the rule of that setting; all other
+ * The schema of the chart's values. A value that is passed unchanged to the webhook uses that setting's rule; all other
  * rules are written by hand.
  */
 export async function generateSchema(): Promise<readonly GeneratedFile[]> {

@@ -26,7 +26,7 @@ function table(settings: SettingsTable, columns: Columns): string {
   ].join("\n");
 }
 
-/** The guide with its tables of settings. Throws when it has no place for them. */
+/** The guide with its tables of settings. Throws if their markers are missing. */
 export async function generateSettingsTables(): Promise<readonly GeneratedFile[]> {
   const meaning = ({ meaning }: Setting): string => meaning;
   return fillPage("docs/guide.md", [

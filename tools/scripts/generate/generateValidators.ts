@@ -24,8 +24,8 @@ async function compile(path: string): Promise<string> {
 }
 
 /**
- * A validator beside every `*.schema.json` of the programs. Ajv compiling at start costs an agent 70 ms and its own
- * size in memory, so it is done before.
+ * Precompiles a validator next to each of the programs' `*.schema.json` files. Compiling at startup would cost an agent
+ * 70 ms and the memory for Ajv.
  */
 export async function generateValidators(): Promise<readonly GeneratedFile[]> {
   const files: GeneratedFile[] = [];

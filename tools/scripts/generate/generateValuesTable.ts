@@ -18,12 +18,12 @@ function clean(comment: string | null | undefined): string {
     .trim();
 }
 
-/** A blank line ends a comment: what stands above it belongs to the file, not to the key. */
+/** A blank line ends a comment: the text above it belongs to the file, not to the key. */
 function lastBlock(comment: string | null | undefined): string {
   return clean((comment ?? "").split(/\n\s*\n/).at(-1));
 }
 
-/** The comment above the first key of a map belongs, to the parser, to the map. */
+/** The parser attaches the comment above a map's first key to the map. */
 function commentOf(pair: Pair, map: YAMLMap): string {
   const first = map.items[0] === pair ? lastBlock(map.commentBefore) : "";
   return isScalar(pair.key) && pair.key.commentBefore ? lastBlock(pair.key.commentBefore) : first;
@@ -41,8 +41,8 @@ function readMap(map: YAMLMap, prefix: string): ChartValue[] {
 }
 
 /**
- * The chart's values in their order, with the comments above them; a group with a comment comes as a row of its own. A
- * map within braces is one value.
+ * The chart's values in order, with the comments above them. A group with a comment gets its own row. A map in braces
+ * is one value.
  */
 export function readValues(text: string): readonly ChartValue[] {
   const { contents } = parseDocument(text);
@@ -67,7 +67,7 @@ function row(comment: string, values: readonly ChartValue[]): string {
   return `| ${list(names)} | ${list(distinct.length === 1 ? distinct : defaults)} | ${cell(comment)} |`;
 }
 
-/** The chart's README with its table of values. Throws when the README has no place for it, or a value no comment. */
+/** The chart's README with its table of values. Throws if the markers are missing or a value has no comment. */
 export async function generateValuesTable(): Promise<readonly GeneratedFile[]> {
   const values = readValues(await readFile(source, "utf8"));
   const undocumented = values.filter(({ comment }) => comment === "").map((value) => value.path);

@@ -3,16 +3,16 @@ import { escapeXml } from "../../../cli/report/renderGraph.ts";
 /** One line of a program's output. */
 export interface RecordedLine {
   readonly text: string;
-  /** Seconds since it began. */
+  /** Seconds since the program started. */
   readonly at: number;
 }
 
 const lineHeight = 17;
 const characterWidth = 7.4;
 const margin = 16;
-/** Lines that are seen at once; older ones scroll off. */
+/** The number of visible lines; older lines scroll off. */
 const rows = 24;
-/** The longest pause that is played, and how long the end stays, in seconds. */
+/** The longest pause, and how long the last frame stays, in seconds. */
 const longestPause = 1.5;
 const rest = 8;
 
@@ -44,7 +44,7 @@ function playTimes(lines: readonly RecordedLine[]): readonly number[] {
   });
 }
 
-/** Steps of a scrolling window: a keyframe each time a line comes that does not fit. */
+/** The scroll animation: one keyframe for each line that overflows the window. */
 function scrollFrames(times: readonly number[], length: number): string {
   const frames = times.flatMap((time, index) =>
     index < rows
@@ -57,8 +57,8 @@ function scrollFrames(times: readonly number[], length: number): string {
 }
 
 /**
- * A program's output as an SVG that plays it again and again, without any script; where animations are switched off or
- * not known, and on paper, its end stands still. Pauses are cut to 1.5 s.
+ * Draws a program's output as a looping SVG animation without scripts. Shows the last frame in print, or if animations
+ * are disabled or unsupported. Pauses are cut to 1.5 s.
  */
 export function drawRecording(lines: readonly RecordedLine[]): string {
   const times = playTimes(lines);

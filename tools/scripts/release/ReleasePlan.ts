@@ -2,18 +2,18 @@ import { resolve } from "node:path";
 import { parseArgs } from "node:util";
 import type { ReleasedImages } from "./writeChart.ts";
 
-/** The project's home as the source names it. A release names the forge that it is published on instead. */
+/** The project's home URL in the source. A release replaces it with the URL where it is published. */
 export const sourceHome = "https://git.example/stellar-peer-discovery";
 
-/** What a release is made of. */
+/** The inputs of a release. */
 export interface ReleasePlan {
   readonly version: string;
   /** An absolute path. */
   readonly out: string;
-  /** Where the project and its releases are. */
+  /** The URL of the project and its releases. */
   readonly home: string;
   readonly images: ReleasedImages;
-  /** What stands in for what was not given; empty in a release that can be published. */
+  /** The placeholders used for missing arguments; empty in a release that can be published. */
   readonly standIns: readonly string[];
 }
 
@@ -29,8 +29,8 @@ const options = {
 const digest = /^sha256:[0-9a-f]{64}$/;
 
 /**
- * Reads the command's arguments. With `--dry-run` a stand-in takes the place of each that is missing. Throws otherwise,
- * naming all that are missing, or that are no digest.
+ * Parses the command's arguments. Throws an error that names all missing arguments or invalid digests. `--dry-run` uses
+ * placeholders for missing arguments instead.
  */
 export function readReleasePlan(args: readonly string[], version: string): ReleasePlan {
   const { values } = parseArgs({ args: [...args], options });
@@ -53,7 +53,7 @@ export function readReleasePlan(args: readonly string[], version: string): Relea
   return { version, out: resolve(values.out), home, images, standIns };
 }
 
-/** What CHANGELOG.md says of a version, without its heading. Throws where it says nothing. */
+/** A version's section of CHANGELOG.md, without its heading. Throws if it is missing or empty. */
 export function changelogSection(changelog: string, version: string): string {
   const sections = changelog.split(/^## /m).slice(1);
   const section = sections.find((text) => /^\[?([^\]\s]+)/.exec(text)?.[1] === version);

@@ -4,13 +4,13 @@ import { delimiter, join } from "node:path";
 import { promisify } from "node:util";
 import { findBinaries } from "../../../test/control-plane/binaries.ts";
 
-/** Runs a program; resolves with what it printed, rejects with what it complained of. */
+/** Runs a program. Resolves with its output, or rejects with its error message. */
 export async function runTool(program: string, args: readonly string[]): Promise<string> {
   const { stdout } = await promisify(execFile)(program, [...args], { maxBuffer: 64 * 2 ** 20 });
   return stdout;
 }
 
-/** Path of helm: the tests' own, else that on the PATH. Rejects where there is neither. */
+/** Finds helm among the test binaries, then on the PATH. Rejects if it is in neither. */
 export async function findHelm(environment: NodeJS.ProcessEnv): Promise<string> {
   const own = await findBinaries(environment);
   if (own !== undefined) return join(own, "helm");

@@ -13,7 +13,7 @@ export interface ReleasedImages {
   readonly webhook: string;
 }
 
-/** Chart.yaml of a release: with its home, and with its images, which the templates and Artifact Hub read there. */
+/** A release's Chart.yaml, with its home URL and the images that the templates and Artifact Hub read. */
 function releasedChart(source: string, home: string, { registry, ...digests }: ReleasedImages): string {
   const images = (["agent", "webhook"] as const).map((name) => ({
     name,
@@ -28,14 +28,12 @@ function locator({ name, version }: Pick<BundledPackage, "name" | "version">): s
   return `pkg:npm/${name.replace("@", "%40")}@${version}`;
 }
 
-/** SPDX's own names as such, everything else as an expression. */
+/** A single SPDX identifier becomes a license ID; anything else becomes an expression. */
 function licenseOf(license: string): unknown {
   return /^[A-Za-z0-9.-]+$/.test(license) ? { license: { id: license } } : { expression: license };
 }
 
-/**
- * A program's list of parts as CycloneDX 1.6: what its bundle contains, no more. The same parts give the same bytes.
- */
+/** A program's SBOM in CycloneDX 1.6, with only the packages in its bundle. The output is deterministic. */
 export function renderParts(program: string, version: string, packages: readonly BundledPackage[]): string {
   const own = `pkg:generic/stellar-peer-discovery/${program}@${version}`;
   const document = {
@@ -88,8 +86,8 @@ export async function packageChart(
 }
 
 /**
- * What the package installs into stellar-system on Kubernetes 1.30 or later, without Helm: the namespace and all
- * objects but the test.
+ * A manifest that installs the package into stellar-system without Helm, on Kubernetes 1.30 or later: the namespace and
+ * all objects except the test.
  */
 export async function renderManifest({ out }: ReleasePlan, helm: string, packaged: string): Promise<string> {
   const args = ["template", "stellar-peer-discovery", join(out, packaged), "-n", namespace];

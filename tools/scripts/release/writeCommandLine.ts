@@ -15,7 +15,7 @@ interface PluginArchive {
   readonly sha256: string;
 }
 
-/** Of the archive that holds it. */
+/** The plugin's file name in its archive. */
 export const pluginFile = "kubectl-stellar_peers";
 
 const pluginFiles = [pluginFile, "LICENSE", "THIRD_PARTY_NOTICES.txt"];
@@ -51,7 +51,7 @@ async function writePackage({ out, version, home }: ReleasePlan, folder: string)
   await copyFile("LICENSE", join(folder, "LICENSE"));
   await copyFile(join(out, "THIRD_PARTY_NOTICES.txt"), join(folder, "THIRD_PARTY_NOTICES.txt"));
   const program = await readFile(join(out, pluginFile), "utf8");
-  // npm starts it on Windows, too, where it reads the program's name here.
+  // On Windows, npm reads the interpreter's name from this line.
   await writeFile(join(folder, "cli.js"), program.replace("#!/bin/sh", "#!/usr/bin/env node"));
   await copyFile("docs/cli.md", join(folder, "README.md"));
   const { engines, license } = JSON.parse(await readFile("package.json", "utf8")) as Record<string, unknown>;
@@ -87,9 +87,7 @@ async function writePlugin({ out, version, home }: ReleasePlan): Promise<void> {
   await writeFile(join(out, "stellar-peers.krew.yaml"), krewManifest({ version, home, uri, sha256 }));
 }
 
-/**
- * The command line's one file, which stands in `out` already, as a package of npm's without dependencies and for krew.
- */
+/** Packages the CLI's single file, already in `out`, for npm (without dependencies) and for krew. */
 export async function writeCommandLine(plan: ReleasePlan): Promise<void> {
   const folder = await mkdtemp(join(tmpdir(), "cli-"));
   try {

@@ -1,8 +1,8 @@
 import type { run } from "node:test";
 
 /**
- * The names of suites that are skipped as a whole, complete once the run is over. Node counts none of their tests, not
- * even as skipped (Node 26.10).
+ * Collects the names of skipped suites; the array is complete once the run ends. Node does not count their tests, even
+ * as skipped (Node 26.10).
  */
 export function skippedSuites(tests: ReturnType<typeof run>): readonly string[] {
   const names: string[] = [];

@@ -20,7 +20,7 @@ function connected(index: number, namespace: string): Contact {
 
 const contacts = [connected(2, "a"), missing(3, "a"), missing(4, "a"), missing(5, "b")];
 
-/** Names of those that stay planned, with so many connections at former addresses of tenant `a`. */
+/** The names of the peers that stay planned, given `former` connections to former addresses of tenant `a`. */
 function planned(
   former: number,
   { spare = 0, namespace = "own", isConnected = true, others = [""] } = {},
@@ -49,7 +49,7 @@ describe("a tenant's missing peers", () => {
     assert.equal(planned(4, { spare: 2 }), "v2 v5");
   });
 
-  it("stay planned if others that have room, or the agent's own namespace, list them, too", () => {
+  it("stay planned if others with free slots, or the agent's own namespace, list them too", () => {
     assert.equal(planned(9, { others: ["", "b", "own"] }), "v2 v3 v4 v5");
     assert.equal(planned(9, { others: ["", "b"] }), "v2 v3 v5");
   });

@@ -18,7 +18,7 @@ function connected(index: number, differing: Partial<CorePeer & Contact> = {}): 
   return contact(index, { planned, connection: { address, direction, authenticated, id: `v${index}` } });
 }
 
-/** Names of those that stay planned. */
+/** The names of the peers that stay planned. */
 function needed(...contacts: readonly Contact[]): readonly string[] {
   return needContacts(contacts).flatMap(({ peer, planned }) => (planned ? [peer.name] : []));
 }

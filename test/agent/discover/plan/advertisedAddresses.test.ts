@@ -32,7 +32,7 @@ function sliceOfA(service: string, labels: Readonly<Record<string, string>> = {}
 describe("the advertised address of a StellarNode", () => {
   const external = node("a", { advertise: "external" });
 
-  it("may have a port of its own", () => {
+  it("may have its own port", () => {
     const slices = [sliceOfA("a")];
     const at = (text: string): Picture => picture({ nodes: [node("a", { advertise: text })], slices });
     assert.deepEqual(addresses(at("198.51.100.1:21625")), ["a@198.51.100.1:21625"]);

@@ -7,7 +7,7 @@ import type { SliceShape } from "../objects.ts";
 
 const { endpoint } = objects;
 
-/** `pod@ip:port` of what the slices show, best first. */
+/** `pod@ip:port` of each endpoint found in the slices, best first. */
 function found(...slices: readonly (readonly [SliceShape, ...unknown[]])[]): readonly string[] | string {
   const observed = slices
     .map(([shape, ...endpoints], index) => objects.slice("a", endpoints, { name: `a-${index}`, ...shape }))

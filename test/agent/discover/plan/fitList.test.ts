@@ -12,7 +12,7 @@ function makePeer(namespace: string, name: string, network = "testnet", passphra
   return passphrase === undefined ? base : { ...base, networkPassphrase: passphrase };
 }
 
-/** So many peers of one namespace, in the document's order. */
+/** `count` peers in one namespace, in document order. */
 function many(namespace: string, count: number, network?: string): readonly Peer[] {
   return Array.from({ length: count }, (_, index) =>
     makePeer(namespace, `v${String(index).padStart(5, "0")}`, network),
@@ -33,7 +33,7 @@ function idsOf(items: readonly { readonly namespace: string; readonly name: stri
 
 const one = bytesOf(many("ns-a", 2)) - bytesOf(many("ns-a", 1));
 
-/** Room for so many peers with a name as `many` makes them, in a namespace whose name has four characters. */
+/** The bytes needed for `count` peers from `many`, in a namespace with a four-character name. */
 const roomFor = (count: number): number => count * one + 16;
 
 describe("a list that is too large", () => {
@@ -128,7 +128,7 @@ const crowded = list.chain((peers) =>
   fc.tuple(fc.constant(peers), fc.integer({ min: 0, max: bytesOf(peers) + 100 })),
 );
 
-/** What each peer counts for: its bytes, or those of its network's key twice, where that is more. */
+/** A peer's cost: its bytes or twice the bytes of its network's key, whichever is larger. */
 function cost(peer: Peer): number {
   const rendered = bytesOf([peer]) - bytesOf([]);
   return Math.max(rendered, 2 * (Math.min(peer.network.length, 100) + 30));
@@ -140,7 +140,7 @@ function sizes(peers: readonly Peer[]): ReadonlyMap<string, number> {
   return all;
 }
 
-/** The highest level at which what each namespace holds below it fits. */
+/** The highest byte limit per namespace at which the total fits. */
 function fairShare(peers: readonly Peer[], maxBytes: number): number {
   let level = 0;
   const holds = [...sizes(peers).values()];

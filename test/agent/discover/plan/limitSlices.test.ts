@@ -11,7 +11,7 @@ function range<T>(length: number, make: (index: number) => T): readonly T[] {
   return Array.from({ length }, (_, index) => make(index));
 }
 
-/** `count` Services in the namespace `crowd`, with 100 pods each that no other has. */
+/** `count` Services in the namespace `crowd`, each with 100 distinct pods. */
 function crowd(count: number, labels: Readonly<Record<string, string>>, name = "s"): readonly unknown[] {
   return range(count, (service) => {
     const pods = range(100, (index) => endpoint(`10.1.${service}.${index}`, { pod: `p${service}-${index}` }));

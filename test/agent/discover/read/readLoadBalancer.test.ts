@@ -26,7 +26,7 @@ describe("a Service's load balancer", () => {
 
   it("may have one port without a name, as kubectl expose makes it, but not two", () => {
     const { spec: _spec, ...service } = objects.balancer("a", { ingress: [{ ip: "203.0.113.1" }] });
-    // As an agent keeps it.
+    // Use only the fields that an agent keeps.
     const portOf = (...ports: readonly object[]) =>
       readLoadBalancer(keepFields({ ...service, spec: { ports } }, keptFields["Service"]?.fields ?? {}))
         ?.port;

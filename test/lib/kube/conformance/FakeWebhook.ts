@@ -16,9 +16,9 @@ export interface ReviewRequest {
   readonly object: KubeObject;
 }
 
-/** A mutating webhook on loopback that answers each path with what it is told to. */
+/** A mutating webhook on loopback with a configured response for each path. */
 export class FakeWebhook {
-  /** What was asked, by path. */
+  /** The requests received, with their paths. */
   readonly requests: { readonly path: string; readonly request: ReviewRequest }[] = [];
   readonly caBundle: string;
   readonly url: string;

@@ -15,7 +15,7 @@ export interface ConfigMap extends KubeObject {
 
 type Events = WatchEvent<ConfigMap>[];
 
-/** The target of a run, once it is open, and what most cases are made of. */
+/** Holds the target of a run once it is open, and the helpers that most cases use. */
 export class Suite {
   #target: ConformanceTarget | undefined;
 
@@ -23,7 +23,7 @@ export class Suite {
     this.#target = target;
   }
 
-  /** For one call, which counts its time from then. */
+  /** Options for one call. The timeout starts now. */
   get call(): CallOptions {
     return { signal: AbortSignal.timeout(120_000) };
   }
@@ -58,7 +58,7 @@ export class Suite {
     return this.configMap(name, { data, metadata: { labels: { set } } });
   }
 
-  /** All events of a watch, which ends as soon as there are enough. */
+  /** Collects a watch's events, and stops the watch as soon as `enough` returns true. */
   async collect(
     collection: Collection,
     watch: Partial<WatchOptions> & { readonly resourceVersion: string },

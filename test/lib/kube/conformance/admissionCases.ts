@@ -14,7 +14,7 @@ const configurations = {
   apiVersion: "admissionregistration.k8s.io/v1",
   kind: "MutatingWebhookConfiguration",
 } as const;
-/** Nobody listens on the discard port of loopback. */
+/** Nothing listens on the loopback discard port. */
 const nobody = "https://127.0.0.1:9/";
 const marked = { op: "add", path: "/metadata/annotations", value: { marked: "yes" } };
 const broken = { op: "remove", path: "/spec/none" };
@@ -30,7 +30,7 @@ const answers = {
   "/shrugs": { allowed: false },
 };
 
-/** How pods come past mutating webhooks. Each case has a webhook that sees pods of its own label alone. */
+/** Pod admission through mutating webhooks. Each case has a webhook that sees only pods with that case's label. */
 export function admissionCases(suite: Suite): void {
   describe("calls a mutating webhook", () => {
     let webhook: FakeWebhook;
@@ -92,7 +92,7 @@ export function admissionCases(suite: Suite): void {
       assert.deepEqual(stored.metadata.annotations, { marked: "yes" });
     });
 
-    test("with the pod as it will be, but for what is given to it last", async () => {
+    test("with the final pod, except for the fields that are set last", async () => {
       await create("asked", "patches");
       const [request, ...more] = requests("asked");
       assert.equal(more.length, 0);

@@ -1,7 +1,7 @@
 import type { KubeObject } from "../../../../lib/kube/KubeObject.ts";
 import type { WatchEvent } from "../../../../lib/kube/KubeApi.ts";
 
-/** What events say of objects, as `ADDED name`. */
+/** Formats object events as `ADDED name`. */
 export function changes(events: readonly WatchEvent<KubeObject>[]): string[] {
   return events.flatMap((event) =>
     event.type === "BOOKMARK" || event.type === "ENDED"

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { ApiError } from "../../../../lib/kube/ApiError.ts";
 
-/** The ApiError that this ends with; anything else fails the test. */
+/** Returns the ApiError that `work` rejects with. Any other outcome fails the test. */
 export async function failure(work: Promise<unknown>): Promise<ApiError> {
   const error = await work.then(
     () => undefined,

@@ -8,7 +8,7 @@ interface Lease extends KubeObject {
   readonly spec: { readonly holderIdentity?: string; readonly leaseTransitions?: number };
 }
 
-/** What keeps one writer from undoing what another has done. */
+/** The checks that keep one writer from undoing another's changes. */
 export function fencingCases(suite: Suite): void {
   const lease = (name: string, holderIdentity: string): Lease => ({
     apiVersion: "coordination.k8s.io/v1",
@@ -26,7 +26,7 @@ export function fencingCases(suite: Suite): void {
     assert.deepEqual(updated.data, { b: "2" });
   });
 
-  test("lets only one of those win that replace the same version of a Lease", async () => {
+  test("accepts only one of several updates to the same version of a Lease", async () => {
     const { metadata } = await suite.api.create(lease("race", ""), suite.call);
     const claims = ["a", "b", "c"].map((holder) =>
       suite.api.update({ ...lease("race", holder), metadata }, suite.call).then(

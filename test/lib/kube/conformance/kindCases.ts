@@ -9,7 +9,7 @@ interface StellarNode extends KubeObject {
   readonly status?: unknown;
 }
 
-/** What single kinds and subresources do. */
+/** The behavior of specific kinds and subresources. */
 export function kindCases(suite: Suite): void {
   test("holds a Lease, with its times as they were written", async () => {
     const spec = {
@@ -59,7 +59,7 @@ export function kindCases(suite: Suite): void {
     assert.ok(Date.parse(expirationTimestamp) > Date.parse("2020-01-01"));
   });
 
-  test("says NotFound of the eviction of a pod that is not there", async () => {
+  test("returns NotFound for the eviction of a missing pod", async () => {
     const error = await failure(suite.api.evict({ namespace: suite.namespace, name: "gone" }, suite.call));
     assert.deepEqual([error.status, error.reason], [404, "NotFound"]);
   });

@@ -22,7 +22,7 @@ interface Pod extends KubeObject {
   readonly status?: { readonly phase?: string };
 }
 
-/** What becomes of pods, from creation to deletion, with no kubelet. */
+/** The pod lifecycle, from creation to deletion, without a kubelet. */
 export function podCases(suite: Suite): void {
   const pod = (name: string, spec: Partial<Pod["spec"]> = {}, status?: Pod["status"]): Pod => ({
     apiVersion: "v1",
@@ -99,11 +99,11 @@ export function podCases(suite: Suite): void {
     await gone("evicted");
   });
 
-  test("evicts only the pod with the uid that it is told", async () => {
+  test("evicts only the pod with the given uid", async () => {
     const { uid = "" } = (await suite.api.create(pod("replaced"), suite.call)).metadata;
     const named = { namespace: suite.namespace, name: "replaced" };
     const another = { ...named, uid: "00000000-0000-4000-8000-00000000ffff" };
-    // The real server repeats a conflict for ten seconds before it answers.
+    // The real server retries a conflict for ten seconds before it responds.
     await failure(suite.api.evict(another, { ...suite.call, deadline: 1_000 }));
     assert.equal((await suite.api.get(reference("replaced"), suite.call)).metadata.uid, uid);
     await suite.api.evict({ ...named, uid }, suite.call);

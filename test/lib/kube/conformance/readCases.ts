@@ -119,7 +119,7 @@ export function readCases(suite: Suite): void {
     );
   });
 
-  test("says NotFound of a resource that the server does not serve", async () => {
+  test("returns NotFound for a resource that the server does not serve", async () => {
     const error = await failure(
       suite.api.list(
         { apiVersion: "stellar.example/v9", kind: "StellarNode", namespace: suite.namespace },
@@ -130,7 +130,7 @@ export function readCases(suite: Suite): void {
     assert.equal(error.reason, "NotFound");
   });
 
-  test("gives metadata alone when asked, under the object's own kind", async () => {
+  test("returns only metadata on request, under the object's own kind", async () => {
     await suite.api.create(suite.inSet("meta", "meta", { big: "x" }), suite.call);
     const metadataOnly = { ...suite.call, metadataOnly: true };
     const one = await suite.api.get<ConfigMap>(suite.reference("meta"), metadataOnly);

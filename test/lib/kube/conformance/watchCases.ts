@@ -4,15 +4,15 @@ import { failure } from "./failure.ts";
 import { changes } from "./changes.ts";
 import type { Suite } from "./Suite.ts";
 
-/** Watches that may end without a bookmark. */
+/** The number of watches to try, because a watch may end without a bookmark. */
 const bookmarkTries = 5;
 
 /**
- * Watches "bookmark" from there, with news elsewhere meanwhile; the bookmark that came before the end, and what the
- * news was.
+ * Watches "bookmark" from `resourceVersion` while another object changes. Returns the bookmark that arrived before the
+ * watch ended, and the version of that change.
  *
- * A real server puts it on its list 2 s before the end, and goes through that list once a second, with a second's
- * slack (k8s.io/apiserver 0.37, cacher): now and then the watch is over first.
+ * A real server schedules the bookmark 2 s before the end, and checks its schedule once a second, with a second of
+ * slack (k8s.io/apiserver 0.37, cacher). So the watch sometimes ends first.
  */
 async function bookmarkAfter(
   suite: Suite,

@@ -55,7 +55,7 @@ export function writeCases(suite: Suite): void {
     assert.deepEqual([error.status, error.reason], [404, "NotFound"]);
   });
 
-  test("says NotFound of what is not there, to get, patch, update and delete", async () => {
+  test("returns NotFound for a get, patch, update or delete of a missing object", async () => {
     const errors = await Promise.all([
       failure(suite.api.get(suite.reference("missing"), suite.call)),
       failure(suite.api.patch(suite.reference("missing"), { type: "merge", body: {} }, suite.call)),

@@ -20,7 +20,7 @@ export interface CandidateOptions {
   readonly work?: (term: ElectionTerm, signal: AbortSignal) => Promise<void>;
 }
 
-/** An elector with work that waits for its signal, and a record of what it was told. */
+/** An elector whose work waits until its signal aborts. It records leadership notifications. */
 export class Candidate {
   readonly identity: string;
   readonly log = new RecordedLog();
@@ -61,7 +61,7 @@ export class Candidate {
     return this;
   }
 
-  /** Asks it to end; resolves once it has. */
+  /** Stops the candidate and waits for it to finish. */
   async stop(): Promise<void> {
     this.#stop.abort(new Error("stopped by the test"));
     await this.#ended;

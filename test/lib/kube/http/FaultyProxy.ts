@@ -12,25 +12,25 @@ import { issueAuthority, issueLeaf } from "../../../../webhook/tls/CertificateAu
 
 export interface ProxiedRequest {
   readonly method: string;
-  /** With its query. */
+  /** Includes the query. */
   readonly path: string;
   /** `1.1` or `2.0`. */
   readonly httpVersion: string;
   readonly authorization: string | undefined;
 }
 
-/** What befalls a request instead of being passed on. */
+/** A fault that the proxy injects instead of forwarding a request. */
 export type Fault =
   | {
       readonly status: number;
       readonly headers?: Readonly<Record<string, string>>;
       readonly body?: string;
-      /** The body is sent, and the answer never ends. */
+      /** Sends the body but never ends the response. */
       readonly open?: boolean;
     }
-  /** No answer ever. */
+  /** Never responds. */
   | "hang"
-  /** Its connection breaks. */
+  /** Resets the connection. */
   | "reset";
 
 interface Certificate {
@@ -42,8 +42,8 @@ interface Certificate {
 const hopHeaders = new Set(["connection", "keep-alive", "transfer-encoding", "host"]);
 
 /**
- * Stands before a real API server, ends the clients' TLS with a certificate of its own, and passes each request on
- * unless `fault` has something else in store for it.
+ * A proxy in front of a real API server. It terminates TLS with its own certificate, and forwards each request unless
+ * `fault` returns a fault for it.
  */
 export class FaultyProxy {
   /** Finished TLS handshakes. */
@@ -67,7 +67,7 @@ export class FaultyProxy {
       cert,
       key,
       allowHTTP1: true,
-      // Node's HTTP/2 server minds no ALPNProtocols.
+      // Node's HTTP/2 server ignores ALPNProtocols.
       ...(http1 && { ALPNCallback: () => "http/1.1" }),
     });
     this.#server.on("secureConnection", () => (this.handshakes += 1));
@@ -78,7 +78,7 @@ export class FaultyProxy {
     this.#server.on("request", (request, response) => this.#serve(request, response));
   }
 
-  /** `http1`: it speaks nothing newer. */
+  /** `http1` disables HTTP/2. */
   static async open(
     target: { readonly url: string; readonly ca: string },
     { http1 = false }: { readonly http1?: boolean } = {},
@@ -97,19 +97,19 @@ export class FaultyProxy {
     return `https://127.0.0.1:${this.port}`;
   }
 
-  /** PEM of the authority that its certificate is from. */
+  /** The PEM of the CA that issued its certificate. */
   get ca(): string {
     return this.#certificate.ca;
   }
 
-  /** Another authority and certificate, for connections to come. */
+  /** Switches to a new CA and certificate for future connections. */
   async renewAuthority(): Promise<void> {
     this.#certificate = await issueCertificate();
     const { cert, key } = this.#certificate;
     this.#server.setSecureContext({ cert, key });
   }
 
-  /** Breaks every connection; new ones are taken. */
+  /** Breaks every connection, but still accepts new connections. */
   cut(): void {
     for (const socket of this.#sockets) socket.resetAndDestroy();
   }

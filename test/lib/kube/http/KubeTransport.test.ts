@@ -12,7 +12,7 @@ import { issueAuthority, issueLeaf } from "../../../../webhook/tls/CertificateAu
 import { eventually, patience } from "../../runtime/eventually.ts";
 import { VirtualClock } from "../../runtime/VirtualClock.ts";
 
-/** Servers of either protocol; those of node:http2 are also what node:https has. */
+/** A server factory for each protocol. node:http2 servers are compatible with the node:https API. */
 const protocols = {
   "HTTP/2": createSecureServer as unknown as typeof createServer,
   "HTTP/1.1": createServer,
@@ -26,14 +26,14 @@ const leaf = await issueLeaf(authority, ["127.0.0.1"]);
 
 const others = await Promise.all([issueAuthority(now), issueAuthority(now)]);
 
-/** The server's CA among different others: what rotating certificates makes of the material. */
+/** Bundles of the server's CA with different other CAs, as certificate rotation produces. */
 const materials: readonly TlsMaterial[] = ["", ...others.map(({ certificate }) => certificate)].map(
   (other) => ({ ca: `${authority.certificate}\n${other}` }),
 );
 
 /**
- * A server that answers each path with itself, `/hang` with a body that never ends, and `/none` not at all. The status
- * is the path's number, if it is one; the header `client` has the port of the client's connection.
+ * A server that echoes the request path. `/hang` gets a body that never ends, and `/none` gets no response. A numeric
+ * path sets the status. The `client` header has the client's port.
  */
 class CountingServer {
   readonly sockets = new Set<Socket>();
@@ -129,7 +129,7 @@ for (const protocol of Object.keys(protocols) as (keyof typeof protocols)[])
       const { body } = await transport.send({ method: "GET", path: "/hang", headers: {} }, first, signal);
       body.on("error", () => undefined);
       for (const path of ["/a", "/b", "/c", "/d"]) {
-        // A real request gives the older connection time for what it does meanwhile.
+        // A real request gives the older connection time to do its background work.
         assert.equal(await ask(transport, path, second), path);
         await clock.advance(5_000);
       }
@@ -154,7 +154,7 @@ for (const protocol of Object.keys(protocols) as (keyof typeof protocols)[])
       const transport = new KubeTransport(server.url, clock);
       t.after(() => transport.close());
       const [tls = {}] = materials;
-      /** Which connection was used, counted from 1, after so many seconds. */
+      /** Advances by `seconds`, sends a request, and returns the number of the connection used, starting at 1. */
       const clients: unknown[] = [];
       const used = async (seconds: number, path: string): Promise<number> => {
         clock.leap(seconds * 1000);

@@ -23,7 +23,7 @@ const keep: KeptFields = {
   },
 };
 
-/** More JSON values than are taken of one object, in few bytes. */
+/** Exceeds the limit on JSON values per object, in few bytes. */
 const overfull = { values: Array.from({ length: 260_000 }, () => ({})) };
 
 describe("large objects of other users", { timeout: 60_000 }, () => {
@@ -137,7 +137,7 @@ describe("large objects of other users", { timeout: 60_000 }, () => {
       await memory.delete({ ...kind, namespace: "here", name: "moving-c" }, { signal });
       await shows("moving-a", "moving-b");
     }
-    // A line that is not even held: twelve megabytes.
+    // A 12 MB line, too long even to buffer.
     await rewrite("moving-a", { use: "x", other: "y".repeat(12_000_000) });
     await shows("moving-b");
     await write("moving-d", "moving");

@@ -5,7 +5,7 @@ import { skimStrings } from "../../../../lib/kube/http/skimObject.ts";
 
 type Json = Readonly<Record<string, unknown>>;
 
-/** What a parser finds at a path. */
+/** Returns the value at a path in parsed JSON. */
 function at(value: unknown, path: string): unknown {
   return path
     .split(".")

@@ -8,7 +8,7 @@ const hasIpv6 = Object.values(networkInterfaces())
   .flat()
   .some((one) => one?.address === "::1");
 
-/** As a kernel without IPv6 answers. */
+/** Fails as a kernel without IPv6 does. */
 function refusing(code: string): (host: string) => Promise<string> {
   return async (host) => {
     if (host.includes(":")) throw Object.assign(new Error(`listen ${code}: ${host}`), { code });
@@ -46,7 +46,7 @@ describe("listening", () => {
   it("with the same server works after the kernel refused IPv6", async (t) => {
     const app = fastify();
     t.after(() => app.close());
-    // An address that no interface has is refused as one of a missing family is.
+    // An address that no interface has fails the same way as an address of an unavailable family.
     const address = await listenOnAnyFamily("::", (host) =>
       app.listen({ host: host === "::" ? "2001:db8::1" : host, port: 0 }),
     );

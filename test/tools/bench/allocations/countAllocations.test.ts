@@ -3,8 +3,8 @@ import { it } from "node:test";
 import { countAllocations } from "../../../../tools/bench/allocations/countAllocations.ts";
 
 /**
- * What one call took when it was last looked at, and a twentieth more, by the pod's bytes or the number of validators.
- * The count is the same to the byte or two in each run on one version of Node, whatever else the machine does.
+ * Bytes allocated per call at the last measurement, plus 5%, by pod size in bytes or number of validators. On a given
+ * Node version the count varies by only a byte or two, regardless of machine load.
  */
 const most = [
   ["review", 2_048, 62_500],

@@ -3,8 +3,10 @@ import { it } from "node:test";
 import { weighBundle } from "../../../../tools/bench/bundles/measureBundles.ts";
 import { programs } from "../../../../tools/scripts/build/programs.ts";
 
-/** What was left after the last look at what each bundle needs, and a twentieth more. A bundle that outgrows it got a
- * dependency that should be looked at: memory and start of every agent follow from it. */
+/**
+ * Each bundle's size at the last review, plus 5%. If a bundle outgrows it, review the new dependency: size affects
+ * every agent's memory and startup time.
+ */
 const most: Readonly<Record<string, { readonly bytes: number; readonly modules: number }>> = {
   agent: { bytes: 991_000, modules: 356 },
   webhook: { bytes: 1_514_000, modules: 577 },

@@ -9,14 +9,14 @@ import { readLimits } from "../../../lab/stage/readLimits.ts";
 /** Prints which of Node's own modules are loaded when the process ends. */
 const preload = `process.on("exit", () => require("node:fs").writeSync(1, JSON.stringify(process.moduleLoadList)));`;
 
-/** What both needed at the last look, and a twentieth more. A bare Node has 114. */
+/** The number of modules that both programs loaded at the last measurement, plus 5%. Bare Node loads 114. */
 const most = 275;
 
 const directory = await mkdtemp(join(tmpdir(), "start-"));
 
 after(() => rm(directory, { recursive: true, force: true }));
 
-/** Starts the program without settings, which it refuses once all of it is loaded. */
+/** Starts the program without settings, so it exits as soon as it is fully loaded. */
 async function loadedBy(program: string): Promise<readonly string[]> {
   const file = join(directory, "preload.cjs");
   await writeFile(file, preload);

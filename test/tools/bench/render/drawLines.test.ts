@@ -11,7 +11,7 @@ const growing = {
   ],
 };
 
-it("on axes that are logarithms what grows as a power is straight", () => {
+it("a power law is a straight line on logarithmic axes", () => {
   const svg = drawLines("Growth", "number", [{ title: "Cost", lines: [growing] }]);
   const [, points = ""] = /<polyline [^>]*points="([^"]*)"/.exec(svg) ?? [];
   const [first, second, third] = points.split(" ").map((point) => point.split(",").map(Number));
@@ -21,7 +21,7 @@ it("on axes that are logarithms what grows as a power is straight", () => {
   assert.ok(third[0] > first[0] && third[1] < first[1], points);
 });
 
-it("names are escaped, and there are colours for dark pages", () => {
+it("names are escaped, and there are colors for dark pages", () => {
   const svg = drawLines("Growth", "number", [{ title: "Cost", lines: [growing] }]);
   assert.match(svg, /a &lt;line&gt;/);
   assert.match(svg, /prefers-color-scheme:dark/);

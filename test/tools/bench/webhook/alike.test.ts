@@ -24,7 +24,7 @@ const skip = folder === undefined && "no webhook on controller-runtime: `npm run
 
 const reviews = [2, 10, 100].map((size) => String(makeReview(size * 1000)));
 
-/** The pod that our decision makes of a review's. */
+/** The review's pod after our webhook's patch. */
 function ownPod(review: string): ReturnType<typeof readPatchedPod> {
   const { object, uid } = (JSON.parse(review) as { request: { object: unknown; uid: string } }).request;
   const response = buildResponse(uid, planInjection(object, injectionContext()));

@@ -19,7 +19,7 @@ it("a chunked body is read", () => {
   assert.deepEqual(read(chunked), { status: 200, body: "hello, webhook!!" });
 });
 
-it("an answer is none as long as a byte of it is missing", () => {
+it("a response is not returned until its last byte arrives", () => {
   for (const text of [plain, chunked])
     for (let length = 0; length < text.length; length += 1)
       assert.equal(read(text.slice(0, length)), undefined, `after ${length} bytes`);

@@ -32,7 +32,7 @@ it("calls are compared with pepr's of the same round, for each load", () => {
   assert.deepEqual(valuesOf("calls a second against pepr, 8 connections, 2 KB"), [10, 4]);
 });
 
-it("p99 is held against controller-runtime's with 8 connections alone", () => {
+it("p99 is compared with controller-runtime's only at 8 connections", () => {
   assert.deepEqual(valuesOf("p99 against controller-runtime, 8 connections, 2 KB"), [0.5, 1.5]);
   assert.equal(valuesOf("p99 against controller-runtime, 1 connection, 2 KB"), undefined);
 });

@@ -76,7 +76,7 @@ describe("a linked cluster", () => {
     assert.deepEqual([problem(), await west.foreigners()], [undefined, []]);
   });
 
-  it("ends nothing here, whatever it answers", async () => {
+  it("stops nothing in this cluster, whatever it returns", async () => {
     east.line.fail(away);
     await pass(1);
     const list = () => Promise.reject(new TypeError("resourceVersion of undefined"));
@@ -185,7 +185,7 @@ describe("a linked cluster", () => {
     assert.deepEqual(await west.foreigners(), [first]);
   });
 
-  it("that is this cluster itself, or another's second name, adds nothing and is told", async () => {
+  it("that is this cluster itself, or an alias of another, adds nothing and is reported", async () => {
     await west.provisioner?.stop();
     await west.provision(["east", "self", "twin"]);
     await west.publish([external(5)]);

@@ -16,7 +16,7 @@ const namespace = "stellar-system";
 
 const call = { signal: new AbortController().signal };
 
-/** The way of other clusters to an API server: with an error, every call meets it, and open watches break. */
+/** Other clusters' connection to an API server. Setting an error fails every call and breaks open watches. */
 class Line extends InterceptedApi {
   #error: ApiError | undefined;
   #breaking = new AbortController();
@@ -28,7 +28,7 @@ class Line extends InterceptedApi {
     this.#breaking = new AbortController();
   }
 
-  /** It leads to another server. */
+  /** Points the connection at another server. */
   divert(api: KubeApi): void {
     this.api = api;
   }
@@ -52,7 +52,7 @@ class Line extends InterceptedApi {
   }
 
   close(): void {
-    // Others use it too.
+    // Other clusters share this connection.
   }
 }
 
@@ -76,21 +76,21 @@ export class LinkedSceneCluster {
     this.line = new Line(this.api);
   }
 
-  /** As the agents of this cluster do. */
+  /** Publishes a list, as this cluster's agents would. */
   async publish(peers: readonly Peer[], revision = `1.${(this.#sequence += 1)}`): Promise<void> {
     const stored = makeStored(peers, revision);
     const { resourceVersion: _version, ...metadata } = stored.metadata;
     await this.#apply({ ...stored, metadata });
   }
 
-  /** The API server comes back from a backup, with this list. */
+  /** Restores the API server from a backup that contains this list. */
   async restore(peers: readonly Peer[], revision: string): Promise<void> {
     this.api = new MemoryApi({ clock: this.#clock, server: this.#server });
     await this.publish(peers, revision);
     this.line.divert(this.api);
   }
 
-  /** Applies what `kubectl stellar-peers link` prints for that cluster; returns the Secret. */
+  /** Applies the output of `kubectl stellar-peers link` for that cluster. */
   async link(
     to: string,
     { as = to, token = "token", all = false }: { as?: string; token?: string; all?: boolean } = {},
@@ -114,7 +114,7 @@ export class LinkedSceneCluster {
     );
   }
 
-  /** With the Services that the chart makes for these clusters. */
+  /** Creates the chart's Services for these clusters and starts the provisioner. */
   async provision(linkedClusters: readonly string[]): Promise<void> {
     for (const cluster of linkedClusters) {
       const labels = { "peer-discovery.stellar.org/cluster": cluster };

@@ -12,9 +12,9 @@ import { MemoryApi } from "../../../lab/memory-api/MemoryApi.ts";
 import { TcpProxy } from "../../../lab/stage/TcpProxy.ts";
 import { eventually, patience } from "../../../lib/runtime/eventually.ts";
 
-/** Another cluster's provisioner that follows the list of a real API server, and the bytes that it gets. */
+/** Follows the list on a real API server as another cluster's provisioner would, and counts the bytes received. */
 export class MeasuredLink {
-  /** By which the server knows it. */
+  /** The link's username on the server. */
   readonly user: string;
   readonly #way: TcpProxy;
   readonly #ending = new AbortController();

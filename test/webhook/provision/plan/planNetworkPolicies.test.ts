@@ -42,7 +42,7 @@ describe("the network policy for agents", () => {
     });
   });
 
-  it("is not made where it would be the first to speak of egress, and so close all else", () => {
+  it("is not created where it would be the first egress policy and block all other traffic", () => {
     assert.deepEqual(plan([v0], []), []);
     assert.deepEqual(plan([v0], [policy({ podSelector: {}, policyTypes: ["Ingress"] })]), []);
     assert.deepEqual(plan([v0], [policy({ podSelector: {}, policyTypes: ["Egress"] }, "b")]), []);
@@ -93,7 +93,7 @@ describe("the network policy for agents", () => {
       );
     };
 
-    it("selects them, and no other, even before that one is there", () => {
+    it("selects only them, even before an unrestricted validator exists", () => {
       assert.deepEqual(selects([beta, free, alpha]), [true, true, false]);
       assert.deepEqual(selects([alpha, beta]), [true, true, false]);
     });

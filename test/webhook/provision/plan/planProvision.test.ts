@@ -43,7 +43,7 @@ function carryOut(observed: ProvisionObservation, actions: readonly ProvisionAct
   };
 }
 
-/** Looks until nothing is left to do. */
+/** Reconciles until nothing is left to do. */
 function settle(observed: ProvisionObservation): ProvisionObservation {
   let state = observed;
   for (let look = 0; look < 4; look += 1) state = carryOut(state, planProvision(state, settings));
@@ -111,7 +111,7 @@ describe("what the provisioner plans", () => {
     assert.equal(action.object.metadata.uid, "u");
   });
 
-  it("leaves copies as they are while the list is edited, or may be long since another", () => {
+  it("leaves copies unchanged while the list is edited or may be stale", () => {
     const list = (revision: string): ConfigMap => {
       const { data, metadata } = makeStored([makePeer(1), makePeer(2)], revision);
       const at = { ...metadata, namespace: "stellar-system" };

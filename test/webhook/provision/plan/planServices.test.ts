@@ -14,7 +14,7 @@ const operators = {
   "stellar.org/node-type": "Validator",
 };
 
-/** The recorded pod of the operator. */
+/** A pod recorded from the operator. */
 const recorded = parse(
   await readFile(
     new URL("../../inject/golden/operator-validator-with-sidecar/pod.yaml", import.meta.url),
@@ -26,7 +26,7 @@ function pod(namespace: string, labels: Readonly<Record<string, string>> = opera
   return { apiVersion: "v1", kind: "Pod", metadata: { namespace, name: "alpha-0", labels } };
 }
 
-/** What is done, with the Services that are there afterwards. */
+/** Returns the planned actions and the resulting Services. */
 function plan(observed: Partial<ProvisionObservation>): { done: string; services: readonly Service[] } {
   const actions = planServices({ ...emptyCluster, ...observed }, settings);
   const done = actions.map(
@@ -63,7 +63,7 @@ describe("the Service that shows the operator's validators", () => {
     assert.ok(service);
     const edited = { ...service, spec: { ...service.spec, selector: {} } };
     assert.equal(plan({ namespaces: ["a"], services: [edited] }).done, "update a/stellar-validators");
-    // In its mesh, Consul lets no pod start that has two Services which count.
+    // Consul does not let a pod in its mesh start if two Services select it and neither is ignored.
     const counted = { ...service, metadata: { ...service.metadata, labels: {} } };
     assert.equal(
       plan({ namespaces: ["a"], services: [counted] }).services[0]?.metadata.labels?.[

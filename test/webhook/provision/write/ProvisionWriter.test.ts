@@ -22,7 +22,7 @@ function copy(own: Readonly<Record<string, string>>): KubeObject {
 const made = (namespace: string): KubeObject =>
   copy({ [labels.managedBy]: names.manager, [labels.provisionedFor]: namespace });
 
-/** A cluster in which webhooks run in these namespaces alone. */
+/** A cluster in which webhooks run only in these namespaces. */
 function running(...namespaces: readonly string[]): Predecessors {
   const list = async ({ namespace = "", labelSelector }: Collection) => {
     assert.equal(labelSelector, `${labels.webhook}=true`);
@@ -38,11 +38,11 @@ describe("what another installation made", () => {
     assert.equal(await running("elsewhere").whose(made("wrong"), signal), "wrong");
   });
 
-  it("stays that one's while a webhook's pod is there", async () => {
+  it("is not taken over while that installation has a webhook pod", async () => {
     assert.equal(await running("wrong").whose(made("wrong"), signal), undefined);
   });
 
-  it("is told from what people made, and from our own", async () => {
+  it("is distinguished from users' objects and from our own", async () => {
     assert.equal(await running().whose(copy({}), signal), undefined);
     assert.equal(await running().whose(copy({ [labels.provisionedFor]: "wrong" }), signal), undefined);
     assert.equal(await running().whose(made("right"), signal), undefined);
@@ -85,7 +85,7 @@ describe("a ConfigMap without labels where a copy should be", () => {
 
 describe("an update that the server answers with 422", () => {
   const refusal = (message: string) => new ApiError({ status: 422, reason: "Invalid", message });
-  /** What becomes of `before` when `after` is to replace it on a server with this admission. */
+  /** Tries to replace `before` with `after` on a server with this admission check, and returns the result. */
   const replace = async <T extends KubeObject>(
     before: T,
     after: T,
@@ -112,7 +112,7 @@ describe("an update that the server answers with 422", () => {
     roleRef: { apiGroup: "rbac.authorization.k8s.io", kind: "Role", name: role },
     subjects: [{ kind: "ServiceAccount", namespace: "a", name: account }],
   });
-  /** As a ValidatingAdmissionPolicy with the default reason. */
+  /** Acts like a ValidatingAdmissionPolicy with the default reason. */
   const policy = ({ before, after }: ValidatedWrite): void => {
     if (before && after) throw refusal("denied request: not on Fridays");
   };

@@ -10,7 +10,7 @@ function write(revision: string, namespace = "a", verb: ProvisionAction["verb"] 
   return { verb, object };
 }
 
-/** Tries this over and over from `from` to `to`, every 100 ms; resolves with how often it was admitted. */
+/** Tries the action every 100 ms from `from` to `to`. Returns how many times it was admitted. */
 function insist(pace: RepairPace, action: ProvisionAction, from: number, to: number): number {
   let admitted = 0;
   for (let now = from; now < to; now += 100) {
@@ -62,7 +62,7 @@ describe("the pace of repairs", () => {
     assert.equal(admitted, 1 + 5);
   });
 
-  it("names what is fought for until that has ended for a while", () => {
+  it("reports contested objects until the conflict has been over for a while", () => {
     const pace = new RepairPace();
     insist(pace, write("1.1"), 0, 1_000);
     assert.deepEqual([...pace.contested(1_000)], ["ConfigMap a/stellar-peers"]);

@@ -5,7 +5,7 @@ import { RetryTimes } from "../../../../webhook/provision/write/RetryTimes.ts";
 describe("RetryTimes", () => {
   const random = { next: () => 1 };
 
-  it("has what fails for good tried ever more slowly, every 30 s in the end, and nothing else wait for it", () => {
+  it("retries a permanent failure with backoff up to 30 s, without delaying other work", () => {
     const retries = new RetryTimes(random);
     const tries: number[] = [];
     for (let now = 0; now < 120_000; now += 100) {

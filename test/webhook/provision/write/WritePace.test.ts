@@ -18,7 +18,7 @@ it("five hundred writes begin within thirty seconds, five within a quarter of on
   await clock.advance(250);
   await five;
   assert.equal(begun.length, 5);
-  // A pause saves nothing up.
+  // Idle time earns no burst credit.
   await clock.advance(10_000);
   const hundreds = Array.from({ length: 8 }, async () => write(63));
   await clock.advance(29_000);

@@ -11,7 +11,7 @@ const headEnd = Buffer.from("\r\n\r\n");
 
 const lineEnd = Buffer.from("\r\n");
 
-/** The parts of a chunked body and where it ends; undefined while some of it is missing. Trailers are not known. */
+/** Decodes a chunked body; returns undefined while it is incomplete. Does not support trailers. */
 function readChunks(bytes: Buffer, start: number): Buffer | undefined {
   const parts: Buffer[] = [];
   for (let at = start; ;) {
@@ -28,8 +28,8 @@ function readChunks(bytes: Buffer, start: number): Buffer | undefined {
 }
 
 /**
- * Reads one answer of HTTP/1.1 to a POST; undefined while some of it is missing. As little as a load generator can do
- * with: what it spends is not there for the server beside it. Throws for an answer that ends its connection.
+ * Parses one HTTP/1.1 response to a POST; returns undefined while it is incomplete. The parser is minimal because the
+ * load generator competes with the server for CPU time. Throws if the response closes the connection.
  */
 export function readAnswer(bytes: Buffer): HttpAnswer | undefined {
   const end = bytes.indexOf(headEnd);
@@ -53,7 +53,7 @@ export interface LoadTarget {
   readonly ca: string;
 }
 
-/** One connection over TLS that is kept alive, with one call under way at a time. */
+/** A keep-alive TLS connection with one request in flight at a time. */
 export class LoadConnection {
   readonly #socket: TLSSocket;
   readonly #request: Buffer;
@@ -83,7 +83,7 @@ export class LoadConnection {
     return new LoadConnection(socket, Buffer.concat([Buffer.from(`${head}\r\n\r\n`), body]));
   }
 
-  /** Rejects when the connection ends, or the answer can't be read. */
+  /** Rejects if the connection closes or the response can't be parsed. */
   async call(): Promise<HttpAnswer> {
     return new Promise((resolve, reject) => {
       this.#settle = resolve;
@@ -110,7 +110,7 @@ export class LoadConnection {
   }
 }
 
-/** A webhook's answer to one review, over a new connection. Rejects when there is none in 10 s. */
+/** Sends one review to a webhook over a new connection and returns the response. Times out after 10 s. */
 export async function askWebhook({ port, path, ca }: LoadTarget, review: Buffer): Promise<string> {
   return new Promise((resolve, reject) => {
     const headers = { "content-type": "application/json" };

@@ -1,6 +1,6 @@
 /**
- * The load generator of `npm run bench -- webhook`: a separate process that keeps calls under way on so many
- * connections and prints a LoadResult as JSON.
+ * The load generator for `npm run bench -- webhook`: a separate process that keeps requests in flight on the given
+ * number of connections and prints a LoadResult as JSON.
  */
 import { readFile } from "node:fs/promises";
 import { parseArgs } from "node:util";
@@ -24,13 +24,13 @@ if (first?.status !== 200 || !first.body.includes('"patch"'))
   throw new Error(`no patch: ${first?.status} ${first?.body.toString("utf8", 0, 500)}`);
 const length = first.body.length;
 
-/** Calls without a pause until `end`; milliseconds of each. */
+/** Sends requests back to back until `end`, and returns their durations in milliseconds. */
 async function callUntil(end: number, connection: LoadConnection): Promise<number[]> {
   const took: number[] = [];
   for (let start = performance.now(); start < end;) {
     const answer = await connection.call();
     const now = performance.now();
-    // The same review has the same answer, but for the order of a patch's parts.
+    // The same review gets the same response, except for the order of the patch operations.
     if (answer.status !== 200 || answer.body.length !== length)
       throw new Error(`another answer: ${answer.status} ${answer.body.toString("utf8", 0, 500)}`);
     took.push(now - start);
