@@ -5,7 +5,7 @@ import type { Peer } from "../../lib/contract/Peer.ts";
 import { clusterName, duration } from "../../lib/contract/settingKinds.ts";
 import { resourcePath } from "../../lib/kube/http/resourcePath.ts";
 import type { CallOptions } from "../../lib/kube/KubeApi.ts";
-import type { KubeObject, Secret } from "../../lib/kube/KubeObject.ts";
+import type { ConfigMap, Secret } from "../../lib/kube/KubeObject.ts";
 import { systemClock } from "../../lib/runtime/Clock.ts";
 import type { ClusterClient } from "../cluster/ClusterClient.ts";
 import { deployedSettings, observeInstallations } from "../cluster/Installation.ts";
@@ -69,20 +69,25 @@ interface Token {
   readonly earlyEnd?: string;
 }
 
+/** Returns seconds. @throws UsageError */
+function parseExpires(text: string): number {
+  const milliseconds = duration("", 600_000).parse(text);
+  if (milliseconds === undefined)
+    throw new UsageError(`--expires ${text}: must be 10m or longer, such as 720h`);
+  return Math.floor(milliseconds / 1_000);
+}
+
 async function createToken(
   api: ClusterClient,
   account: ReaderOptions,
-  expires: string | undefined,
+  expirationSeconds: number | undefined,
   call: CallOptions,
 ): Promise<Token> {
   for (const object of readerObjects(account)) await api.apply(object, call);
-  if (expires === undefined) {
+  if (expirationSeconds === undefined) {
     await api.apply(tokenSecret(account), call);
     return { token: await untilToken(api, account, call) };
   }
-  const seconds = duration("", 600_000).parse(expires);
-  if (seconds === undefined)
-    throw new UsageError(`--expires ${expires}: must be 10m or longer, such as 720h`);
   const { name, namespace } = account;
   const path = resourcePath({
     apiVersion: "v1",
@@ -91,7 +96,7 @@ async function createToken(
     name,
     subresource: "token",
   });
-  const spec = { expirationSeconds: Math.floor(seconds / 1_000) };
+  const spec = { expirationSeconds };
   const body = { apiVersion: "authentication.k8s.io/v1", kind: "TokenRequest", spec };
   const { spec: granted, status } = (await api.json({ path, body }, call)) as {
     readonly spec: typeof spec;
@@ -117,7 +122,6 @@ async function describeServer(cluster: KubeconfigCluster | null, address: string
 }
 
 async function readPeers(api: ClusterClient, list: { namespace: string; name: string }, call: CallOptions) {
-  type ConfigMap = KubeObject & { readonly data?: Readonly<Record<string, string>> };
   const read = await observe(api.get<ConfigMap>({ apiVersion: "v1", kind: "ConfigMap", ...list }, call));
   const parsed = read.state === "seen" ? parsePeerDocument(read.value.data ?? {}) : undefined;
   return parsed?.ok ? parsed.document.peers : undefined;
@@ -156,6 +160,7 @@ async function findList(api: ClusterClient, namespace: string | undefined, { sig
 async function run(args: readonly string[], terminal: Terminal): Promise<undefined> {
   const { values, positionals } = parseOptions(args, options);
   if (positionals.length > 0) throw new UsageError(`${positionals.join(" ")}: use options only`);
+  const expirationSeconds = values.expires === undefined ? undefined : parseExpires(values.expires);
   const { api, server } = openCluster(values, terminal);
   const call = { signal: terminal.interrupted() };
   try {
@@ -166,7 +171,7 @@ async function run(args: readonly string[], terminal: Terminal): Promise<undefin
     const entry = await describeServer(server, values.server);
     const name = values.for === undefined ? reader : `${reader}-${values.for}`;
     const account = { namespace: list.namespace, name, configMap: list.name };
-    const { earlyEnd, token } = await createToken(api, account, values.expires, call);
+    const { earlyEnd, token } = await createToken(api, account, expirationSeconds, call);
     const { all = false, to: namespace = list.namespace } = values;
     terminal.stdout(renderLink({ cluster, namespace, server: entry, token, list, mirrorsAll: all }));
     if (earlyEnd !== undefined)

@@ -140,6 +140,12 @@ describe("against an API server", () => {
     assert.match(all.output, /server: https:\/\/east\.example:6443/);
   });
 
+  test("link creates no account if --expires is invalid", async () => {
+    assert.equal((await run(["link", "--name", "east", "--for", "typo", "--expires", "5s"])).code, 2);
+    const account = { apiVersion: "v1", kind: "ServiceAccount", namespace: "stellar-system" };
+    assert.equal(api.find({ ...account, name: "stellar-peers-reader-typo" }), undefined);
+  });
+
   test("link says which validators an empty list lacks", async () => {
     const list = peersConfigMap("stellar-system");
     await api.update({ ...list, data: { ...list.data, "peers.json": "[]" } }, { signal });
