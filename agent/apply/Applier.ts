@@ -15,7 +15,7 @@ import { assessPeering, type Obstacle, type Peering } from "./assessPeering.ts";
 import type { ChosenPeers } from "./choosePeers.ts";
 import { areInVain, describePeers, withUnplanned } from "./contact/describePeers.ts";
 import { type Contact, PeerContacts } from "./contact/PeerContacts.ts";
-import { leaveRoom, needContacts } from "./contact/plannedContacts.ts";
+import { limitTenants, needContacts } from "./contact/plannedContacts.ts";
 import { CoreActions } from "./CoreActions.ts";
 import { isSelfSufficient } from "./decideHealth.ts";
 import { decideStep, planNextLook, type Step } from "./decideStep.ts";
@@ -224,7 +224,7 @@ export class Applier {
     // A planned peer that called by itself needs no outbound slot.
     const callers = planned.filter(({ connection }) => connection?.direction === "inbound").length;
     const spare = settings.maxDialedPeers - length + callers;
-    return leaveRoom(contacts, dials.former, { spare, namespace: settings.pod.namespace });
+    return limitTenants(contacts, dials.former, { spare, namespace: settings.pod.namespace });
   }
 
   async #act(

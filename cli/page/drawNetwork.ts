@@ -106,7 +106,7 @@ function drawNamespaces({ arcs }: Ring, radius: number): readonly Markup[] {
       `${round(radius * Math.cos(angle))} ${round(radius * Math.sin(angle))}`;
     const isLarge = end - start > Math.PI ? 1 : 0;
     const line = `M${point(start + inset)}A${radius} ${radius} 0 ${isLarge} 1 ${point(end - inset)}`;
-    const room = Math.floor(((end - start) * radius) / letter) - 2;
+    const letters = Math.floor(((end - start) * radius) / letter) - 2;
     const middle = (start + end) / 2;
     const isLow = Math.sin(middle) > 0;
     const degrees = round((middle * 180) / Math.PI + (isLow ? -90 : 90));
@@ -115,9 +115,9 @@ function drawNamespaces({ arcs }: Ring, radius: number): readonly Markup[] {
     const text = markup(
       "text",
       { class: "namespace", transform: `translate(${x} ${y}) rotate(${degrees})`, "text-anchor": "middle" },
-      shorten(name || "outside", room),
+      shorten(name || "outside", letters),
     );
-    return [markup("path", { class: "namespace", d: line }), ...(room >= 3 ? [text] : [])];
+    return [markup("path", { class: "namespace", d: line }), ...(letters >= 3 ? [text] : [])];
   });
 }
 

@@ -32,7 +32,7 @@ export interface EventRecorderOptions {
  * A limited number of places that namespaces share. Each may take as many as a quarter of the free ones: the first a
  * fifth of all, the next a fifth of the rest. However many some namespaces want, others find places.
  */
-class SharedRoom {
+class SharedCapacity {
   readonly #capacity: number;
   readonly #taken = new Map<string, number>();
   #total = 0;
@@ -84,8 +84,8 @@ export class EventRecorder {
   readonly #queue: EventNote[] = [];
   readonly #changed = new Notifier();
   readonly #written = new Map<string, { readonly namespace: string; readonly at: number }>();
-  readonly #waiting = new SharedRoom(capacity);
-  readonly #hourly = new SharedRoom(remembered);
+  readonly #waiting = new SharedCapacity(capacity);
+  readonly #hourly = new SharedCapacity(remembered);
 
   constructor(options: EventRecorderOptions) {
     this.#options = options;

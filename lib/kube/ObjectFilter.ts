@@ -120,7 +120,7 @@ export class ObjectFilter {
       this.drop(object, `the fields in use have more than ${known.characters} characters`);
       return undefined;
     }
-    if (!this.#hasRoom(object, characters)) return undefined;
+    if (!this.#fits(object, characters)) return undefined;
     this.#told.delete(keyOf(object));
     return kept;
   }
@@ -144,7 +144,7 @@ export class ObjectFilter {
     this.#onDropped({ kind, namespace: metadata.namespace ?? "", name: metadata.name ?? "", detail });
   }
 
-  #hasRoom(object: KubeObject, characters: number): boolean {
+  #fits(object: KubeObject, characters: number): boolean {
     const { namespace, name = "" } = object.metadata;
     if (namespace === undefined) return true;
     const place = placeOf(object);

@@ -85,7 +85,7 @@ function writeLowest(bounds: readonly Bound[]): string {
 }
 
 /** What quotas leave for one more pod. Quotas with scopes count for every pod: an expression can't match the scopes. */
-function quotaRoom({ quotas }: NamespaceLimits): string {
+function remainingQuota({ quotas }: NamespaceLimits): string {
   const bounds = quotas.flatMap(({ hard, used }) =>
     Object.entries(hard).flatMap(([name, amount]): readonly Bound[] => {
       const counted = countedBy(name);
@@ -130,7 +130,8 @@ export function foldLimits(
       folded[`${namespace}.${kind}`] = hasPodRatio
         ? unfit
         : resourcesFor(kind, settings, ofContainers, minor);
-  const rooms = { largest: largestPod(ofPods), room: quotaRoom(limits) };
-  for (const [name, room] of Object.entries(rooms)) if (room !== "") folded[`${namespace}.${name}`] = room;
+  const bounds = { largest: largestPod(ofPods), room: remainingQuota(limits) };
+  for (const [name, bound] of Object.entries(bounds))
+    if (bound !== "") folded[`${namespace}.${name}`] = bound;
   return folded;
 }

@@ -69,9 +69,9 @@ function findExcess(
       if (one.role === "init") largest = Math.max(largest, amount);
       else sums[one.role] += amount;
     }
-    const [own, room] = [agent[side][name] ?? 0, readAmount(name, quantity)];
+    const [own, available] = [agent[side][name] ?? 0, readAmount(name, quantity)];
     const podWith = (more: number): number => sums.sidecar + Math.max(sums.container + more, largest);
-    return podWith(own) > room && (podWith(0) <= room || own > room);
+    return podWith(own) > available && (podWith(0) <= available || own > available);
   })?.[0];
 }
 

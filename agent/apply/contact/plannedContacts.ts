@@ -18,7 +18,7 @@ export function needContacts(contacts: readonly Contact[]): readonly Contact[] {
   );
 }
 
-interface Room {
+interface SlotLimits {
   /** Number of Core's outbound slots that the plan does not need. */
   readonly spare: number;
   /** The agent's own. */
@@ -33,10 +33,10 @@ interface Room {
  * Anyone can list the addresses of others. A shared address therefore gives no tenant more slots, and stays planned
  * while one of its tenants has a free slot.
  */
-export function leaveRoom(
+export function limitTenants(
   contacts: readonly Contact[],
   former: readonly FormerDial[],
-  { spare, namespace }: Room,
+  { spare, namespace }: SlotLimits,
 ): readonly Contact[] {
   const missing = contacts.filter(({ connection, isSelf, planned }) => planned && !isSelf && !connection);
   const held = former.flatMap((dial) => (dial.isConnected ? dial.tenants : []));

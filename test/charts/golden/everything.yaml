@@ -448,7 +448,7 @@ data:
           "id": 6,
           "type": "stat",
           "title": "Outdated agents",
-          "description": "Pods whose agent is of another version or image than pods made now get.",
+          "description": "Pods whose agent is of another version or image than new pods get.",
           "datasource": {
             "type": "prometheus",
             "uid": "${datasource}"

@@ -156,7 +156,7 @@ test("check --pre tries a validator of the namespace, so that a policy on all co
   assert.deepEqual(await tried([running], foreign), [], "no registry is made up");
 });
 
-test("check --pre tries a plain pod where no validator can be copied, or there is no room for one more", async () => {
+test("check --pre tries a plain pod where no validator can be copied, or no further one fits", async () => {
   const full = ({ spec }: TriedPod) => (spec.containers[0]?.name === "core" ? "exceeded quota" : undefined);
   assert.deepEqual(await tried([running], full), []);
   const nearlyFull = (pod: TriedPod) => (pod.spec.containers.length > 1 ? full(pod) : undefined);

@@ -49,7 +49,7 @@ export async function installChart(
   await eventually("replaced replicas of the webhook are gone", 40_000, async () =>
     (await cluster.pods(system)).every(({ metadata }) => metadata.deletionTimestamp === undefined),
   );
-  await eventually("pods made now get this agent", 30_000, async () => {
+  await eventually("new pods get this agent", 30_000, async () => {
     const { spec } = await cluster.tryPod(probe);
     return spec.containers.some(({ image }) => image.endsWith(`:${agentTag}`));
   });

@@ -20,5 +20,5 @@ it("by the policy, a restarted validator gets its agent although the quota still
   assert.equal(decide("9030m", "3"), "inject");
   assert.equal(decide("7", "3"), "resource-quota", "it fits, but not with an agent");
   assert.equal(decide("6", "3"), "inject");
-  assert.equal(decide("10", "3"), "resource-quota", "its predecessor had none, and left no room for one");
+  assert.equal(decide("10", "3"), "resource-quota", "its predecessor had none, and left no quota for one");
 });

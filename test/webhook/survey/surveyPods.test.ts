@@ -41,7 +41,7 @@ describe("a survey of pods", () => {
     assert.deepEqual(survey([off, horizon]).missing, []);
   });
 
-  it("leaves out pods that a LimitRange or a quota leaves no room for an agent, and not those that use up their own", () => {
+  it("leaves out pods whose agent would exceed a LimitRange or a quota, but not those that use up their own", () => {
     const pod = makePod("v0");
     const resources = { limits: { cpu: "1", memory: "1Gi" } };
     const core = { ...pod, spec: { ...pod.spec, containers: [{ name: "core", resources }] } };

@@ -34,24 +34,24 @@ function idsOf(items: readonly { readonly namespace: string; readonly name: stri
 const one = bytesOf(many("ns-a", 2)) - bytesOf(many("ns-a", 1));
 
 /** The bytes needed for `count` peers from `many`, in a namespace with a four-character name. */
-const roomFor = (count: number): number => count * one + 16;
+const bytesFor = (count: number): number => count * one + 16;
 
 describe("a list that is too large", () => {
   it("loses only entries of the largest namespace beyond its share", () => {
     const peers = [...many("ns-a", 40), ...many("ns-b", 3), ...many("ns-c", 5)];
-    const { peers: kept, omissions } = fitList(peers, roomFor(28));
+    const { peers: kept, omissions } = fitList(peers, bytesFor(28));
     assert.deepEqual(idsOf(kept), idsOf([...many("ns-a", 20), ...many("ns-b", 3), ...many("ns-c", 5)]));
     assert.deepEqual(idsOf(omissions), idsOf(many("ns-a", 40).slice(20)));
   });
 
   it("explains how much the namespace needs and may use", () => {
-    const { omissions } = fitList([...many("ns-a", 40), ...many("ns-b", 8)], roomFor(28));
+    const { omissions } = fitList([...many("ns-a", 40), ...many("ns-b", 8)], bytesFor(28));
     const detail = `its namespace needs ${40 * one} bytes of the list and may use ${20 * one}`;
     assert.deepEqual(omissions[0], { namespace: "ns-a", name: "v00020", reason: "list-full", detail });
   });
 
   it("is shared evenly by large namespaces", () => {
-    const { peers } = fitList([...many("ns-a", 500), ...many("ns-b", 40), ...many("ns-c", 4)], roomFor(24));
+    const { peers } = fitList([...many("ns-a", 500), ...many("ns-b", 40), ...many("ns-c", 4)], bytesFor(24));
     assert.deepEqual(
       ["ns-a", "ns-b", "ns-c"].map((namespace) => countIn(peers, namespace)),
       [10, 10, 4],
@@ -60,7 +60,7 @@ describe("a list that is too large", () => {
 
   it("counts static peers as one namespace", () => {
     const statics = many("", 40).map((peer) => ({ ...peer, nodeType: "External", network: "" }));
-    const { peers, omissions } = fitList([...statics, ...many("ns-b", 10)], roomFor(20));
+    const { peers, omissions } = fitList([...statics, ...many("ns-b", 10)], bytesFor(20));
     assert.equal(countIn(peers, "ns-b"), 10);
     assert.ok(countIn(peers, "") >= 10);
     assert.match(omissions[0]?.detail ?? "", /^the static peers need \d+ bytes of the list and may use \d+$/);
@@ -69,20 +69,20 @@ describe("a list that is too large", () => {
   it("counts the validators of multi-cluster Services as their namespace's, and each linked cluster by itself", () => {
     const foreign = many("ns-a", 40).map((peer, index) => ({ ...peer, cluster: `c${index}` }));
     const imported = foreign.map((peer) => ({ ...peer, imported: true }));
-    const room = bytesOf([...imported.slice(0, 20), ...many("ns-b", 10)]) + 16;
-    assert.equal(countIn(fitList([...imported, ...many("ns-b", 10)], room).peers, "ns-b"), 10);
-    assert.ok(countIn(fitList([...foreign, ...many("ns-b", 10)], room).peers, "ns-b") < 10);
+    const bytes = bytesOf([...imported.slice(0, 20), ...many("ns-b", 10)]) + 16;
+    assert.equal(countIn(fitList([...imported, ...many("ns-b", 10)], bytes).peers, "ns-b"), 10);
+    assert.ok(countIn(fitList([...foreign, ...many("ns-b", 10)], bytes).peers, "ns-b") < 10);
   });
 
   it("keeps the first by name if each of many namespaces has one entry", () => {
     const peers = Array.from({ length: 50 }, (_, index) => makePeer(`ns${index + 10}`, "v00000"));
-    const { peers: kept } = fitList(peers, roomFor(30));
+    const { peers: kept } = fitList(peers, bytesFor(30));
     assert.deepEqual(idsOf(kept), idsOf(peers.slice(0, 30)));
   });
 
   it("keeps the single entry of a namespace beyond its share while space is left", () => {
     const peers = ["ns-a", "ns-b", "ns-c"].flatMap((namespace) => many(namespace, 2));
-    assert.deepEqual(idsOf(fitList(peers, roomFor(2)).peers), ["ns-a/v00000", "ns-b/v00000"]);
+    assert.deepEqual(idsOf(fitList(peers, bytesFor(2)).peers), ["ns-a/v00000", "ns-b/v00000"]);
     assert.deepEqual(fitList(peers, 0).peers, []);
   });
 

@@ -370,7 +370,7 @@ describe("planPeers with too many validators for a ConfigMap", () => {
 
   it("lists as many as possible, and omits the rest as too many", () => {
     const view = picture({ nodes: [...crowd(6_000, "crowd"), node("a"), ...crowd(10, "few")] });
-    assert.ok(bytesOf(view) <= 1024 * 1024 - 33, "there is no room for the revision");
+    assert.ok(bytesOf(view) <= 1024 * 1024 - 33, "the revision does not fit");
     assert.ok(bytesOf(view) > 1024 * 1024 - 2_048, `only ${bytesOf(view)} bytes are used`);
     const excess = view.omissions.filter(({ reason }) => reason === "list-full");
     assert.deepEqual(new Set(excess.map(({ namespace }) => namespace)), new Set(["crowd"]));

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import type { Contact } from "../../../../agent/apply/contact/PeerContacts.ts";
-import { leaveRoom } from "../../../../agent/apply/contact/plannedContacts.ts";
+import { limitTenants } from "../../../../agent/apply/contact/plannedContacts.ts";
 import type { FormerDial } from "../../../../agent/apply/TenantDials.ts";
 import { makeValidator } from "../makeValidator.ts";
 
@@ -30,7 +30,7 @@ function planned(
     const other = others[index] ?? "";
     return other === "" ? contact : { ...contact, tenants: [other, ...contact.tenants] };
   });
-  const left = leaveRoom(shared, dials, { spare, namespace });
+  const left = limitTenants(shared, dials, { spare, namespace });
   return left.flatMap((contact) => (contact.planned ? [contact.peer.name] : [])).join(" ");
 }
 
