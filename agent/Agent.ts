@@ -1,4 +1,4 @@
-import type { AgentStatus } from "../lib/contract/AgentStatus.ts";
+import type { AgentStatus } from "../lib/contract/status/AgentStatus.ts";
 import { formatLeaseHolder } from "../lib/contract/leaseHolder.ts";
 import { LeaderElector } from "../lib/kube/election/LeaderElector.ts";
 import { EventRecorder } from "../lib/kube/EventRecorder.ts";

@@ -1,4 +1,4 @@
-import type { Omission } from "../lib/contract/AgentStatus.ts";
+import type { Omission } from "../lib/contract/status/AgentStatus.ts";
 import type { NamedPeer, Peer } from "../lib/contract/Peer.ts";
 
 /** The validators as this agent sees them in the API. */

@@ -1,6 +1,6 @@
-import { agentVariables } from "../lib/contract/agentVariables.ts";
-import { readSettings, type SettingsOf } from "../lib/contract/readSettings.ts";
-import { staticPeers } from "../lib/contract/staticPeers.ts";
+import { agentVariables } from "../lib/contract/settings/agentVariables.ts";
+import { readSettings, type SettingsOf } from "../lib/contract/settings/readSettings.ts";
+import { staticPeers } from "../lib/contract/settings/staticPeers.ts";
 import { ConfigurationError } from "../lib/runtime/exitCodes.ts";
 
 /** The agent's settings, checked and complete; durations in milliseconds. */

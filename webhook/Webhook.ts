@@ -1,4 +1,4 @@
-import type { LinkStatus } from "../lib/contract/LinkStatus.ts";
+import type { LinkStatus } from "../lib/contract/status/LinkStatus.ts";
 import { type ElectionTerm, LeaderElector } from "../lib/kube/election/LeaderElector.ts";
 import { EventRecorder } from "../lib/kube/EventRecorder.ts";
 import type { KubeApi } from "../lib/kube/KubeApi.ts";

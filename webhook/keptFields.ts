@@ -1,7 +1,7 @@
 import { prefix } from "../lib/contract/names.ts";
 import type { ConfigMap } from "../lib/kube/KubeObject.ts";
 import { type KeptFields, keptMetadata } from "../lib/kube/ObjectFilter.ts";
-import { reduceCopy } from "./provision/plan/ListCopy.ts";
+import { reduceCopy } from "./provision/plan/list/ListCopy.ts";
 
 /** Marks the mirror pod of a static pod. */
 const mirror = "kubernetes.io/config.mirror";

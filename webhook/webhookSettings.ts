@@ -1,5 +1,5 @@
-import { agentVariables } from "../lib/contract/agentVariables.ts";
-import { readSettings, setting, type SettingsOf } from "../lib/contract/readSettings.ts";
+import { agentVariables } from "../lib/contract/settings/agentVariables.ts";
+import { readSettings, setting, type SettingsOf } from "../lib/contract/settings/readSettings.ts";
 import {
   choice,
   clusterName,
@@ -13,7 +13,7 @@ import {
   optional,
   port,
   text,
-} from "../lib/contract/settingKinds.ts";
+} from "../lib/contract/settings/settingKinds.ts";
 import { ConfigurationError } from "../lib/runtime/exitCodes.ts";
 import { findConflicts, type InjectionSettings, injectionVariables } from "./inject/injectionSettings.ts";
 

@@ -1,4 +1,4 @@
-import type { ApplierStatus, CoreInfo, PeerStatus } from "../../lib/contract/AgentStatus.ts";
+import type { ApplierStatus, CoreInfo, PeerStatus } from "../../lib/contract/status/AgentStatus.ts";
 import type { Clock } from "../../lib/runtime/Clock.ts";
 import type { Heartbeat } from "../../lib/runtime/Heartbeat.ts";
 import type { Log } from "../../lib/runtime/Log.ts";

@@ -1,6 +1,6 @@
-import type { PeerStatus } from "../../lib/contract/AgentStatus.ts";
-import type { Quorum } from "../../lib/contract/Quorum.ts";
-import type { PeerSource } from "../../lib/contract/statusCodes.ts";
+import type { PeerStatus } from "../../lib/contract/status/AgentStatus.ts";
+import type { Quorum } from "../../lib/contract/status/Quorum.ts";
+import type { PeerSource } from "../../lib/contract/status/statusCodes.ts";
 import type { Log } from "../../lib/runtime/Log.ts";
 import type { PodEvents } from "../PodEvents.ts";
 import type { Peering } from "./assessPeering.ts";

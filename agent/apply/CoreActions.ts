@@ -1,4 +1,4 @@
-import type { CoreInfo } from "../../lib/contract/AgentStatus.ts";
+import type { CoreInfo } from "../../lib/contract/status/AgentStatus.ts";
 import type { Clock } from "../../lib/runtime/Clock.ts";
 import type { Log } from "../../lib/runtime/Log.ts";
 import type { Random } from "../../lib/runtime/Random.ts";

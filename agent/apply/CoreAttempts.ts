@@ -1,4 +1,4 @@
-import type { ReloadState } from "../../lib/contract/AgentStatus.ts";
+import type { ReloadState } from "../../lib/contract/status/AgentStatus.ts";
 import { backoffDelay } from "../../lib/runtime/backoffDelay.ts";
 import type { Random } from "../../lib/runtime/Random.ts";
 

@@ -1,4 +1,4 @@
-import type { ListDifference, PeerSelectionStatus } from "../../lib/contract/AgentStatus.ts";
+import type { ListDifference, PeerSelectionStatus } from "../../lib/contract/status/AgentStatus.ts";
 import { type AnyPeer, isNamed, type Peer } from "../../lib/contract/Peer.ts";
 import type { Clock } from "../../lib/runtime/Clock.ts";
 import type { Log } from "../../lib/runtime/Log.ts";

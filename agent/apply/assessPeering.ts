@@ -1,6 +1,6 @@
-import type { CoreInfo } from "../../lib/contract/AgentStatus.ts";
+import type { CoreInfo } from "../../lib/contract/status/AgentStatus.ts";
 import type { AnyPeer } from "../../lib/contract/Peer.ts";
-import { type WaitingReason, waitingReasons } from "../../lib/contract/statusCodes.ts";
+import { type WaitingReason, waitingReasons } from "../../lib/contract/status/statusCodes.ts";
 import type { AgentSettings } from "../agentSettings.ts";
 import type { CoreResult } from "../core/CoreApi.ts";
 import type { ChosenPeers } from "./choosePeers.ts";

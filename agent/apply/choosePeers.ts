@@ -1,5 +1,5 @@
 import type { AnyPeer } from "../../lib/contract/Peer.ts";
-import type { PeerSource } from "../../lib/contract/statusCodes.ts";
+import type { PeerSource } from "../../lib/contract/status/statusCodes.ts";
 import type { MountedDocument } from "../files/MountedList.ts";
 
 /** The peers in use. */

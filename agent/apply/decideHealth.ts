@@ -1,11 +1,11 @@
-import { type CoreInfo, maxLedgerAge } from "../../lib/contract/AgentStatus.ts";
+import { type CoreInfo, maxLedgerAge } from "../../lib/contract/status/AgentStatus.ts";
 import { knownPassphrases } from "../../lib/contract/networks.ts";
 import {
   type AbleReason,
   ableReasons,
   type WaitingReason,
   waitingReasons,
-} from "../../lib/contract/statusCodes.ts";
+} from "../../lib/contract/status/statusCodes.ts";
 import type { CoreFailure, CoreResult } from "../core/CoreApi.ts";
 import type { OwnNetwork } from "./ownNetwork.ts";
 

@@ -1,4 +1,4 @@
-import type { PeerStatus } from "../../lib/contract/AgentStatus.ts";
+import type { PeerStatus } from "../../lib/contract/status/AgentStatus.ts";
 import type { DialRecord, ReloadRecord } from "./CoreAttempts.ts";
 import type { Health } from "./decideHealth.ts";
 import type { DialTarget, FormerDial } from "./TenantDials.ts";

@@ -1,4 +1,4 @@
-import type { CoreInfo } from "../../lib/contract/AgentStatus.ts";
+import type { CoreInfo } from "../../lib/contract/status/AgentStatus.ts";
 
 /** A connection in `/peers`. */
 export interface CorePeer {

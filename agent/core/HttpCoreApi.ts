@@ -1,5 +1,5 @@
 import { type IncomingMessage, request } from "node:http";
-import type { CoreInfo } from "../../lib/contract/AgentStatus.ts";
+import type { CoreInfo } from "../../lib/contract/status/AgentStatus.ts";
 import type { Clock } from "../../lib/runtime/Clock.ts";
 import { AnswerTooLargeError } from "../../lib/runtime/JsonValueCounter.ts";
 import { DeadlineError, withDeadline } from "../../lib/runtime/withDeadline.ts";

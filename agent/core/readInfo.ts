@@ -1,5 +1,5 @@
-import type { CoreInfo } from "../../lib/contract/AgentStatus.ts";
-import { type Quorum, readQuorum } from "../../lib/contract/Quorum.ts";
+import type { CoreInfo } from "../../lib/contract/status/AgentStatus.ts";
+import { type Quorum, readQuorum } from "../../lib/contract/status/Quorum.ts";
 import type { CoreResult } from "./CoreApi.ts";
 import { type CoreAnswer, coreFailure, readJson } from "./readAnswer.ts";
 

@@ -1,4 +1,4 @@
-import type { DiscoveryStatus, NamespacesStatus, SourceName } from "../../lib/contract/AgentStatus.ts";
+import type { DiscoveryStatus, NamespacesStatus, SourceName } from "../../lib/contract/status/AgentStatus.ts";
 import { hashPeers, renderPeersJson } from "../../lib/contract/renderPeers.ts";
 import type { ApiError } from "../../lib/kube/ApiError.ts";
 import type { Collection, KubeApi } from "../../lib/kube/KubeApi.ts";

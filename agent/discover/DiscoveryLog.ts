@@ -1,4 +1,4 @@
-import type { Omission, SourceName } from "../../lib/contract/AgentStatus.ts";
+import type { Omission, SourceName } from "../../lib/contract/status/AgentStatus.ts";
 import type { Peer } from "../../lib/contract/Peer.ts";
 import type { ApiError } from "../../lib/kube/ApiError.ts";
 import type { Log } from "../../lib/runtime/Log.ts";

@@ -1,4 +1,4 @@
-import type { SourceName } from "../../lib/contract/AgentStatus.ts";
+import type { SourceName } from "../../lib/contract/status/AgentStatus.ts";
 import { labels } from "../../lib/contract/names.ts";
 import { isNamed } from "../../lib/contract/Peer.ts";
 import type { ApiError } from "../../lib/kube/ApiError.ts";

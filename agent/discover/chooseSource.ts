@@ -1,4 +1,4 @@
-import type { SourceName } from "../../lib/contract/AgentStatus.ts";
+import type { SourceName } from "../../lib/contract/status/AgentStatus.ts";
 export interface SourceFacts {
   readonly configured: SourceName | "auto";
   /** The current source of the picture. */

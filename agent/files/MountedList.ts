@@ -1,4 +1,4 @@
-import type { MountedStatus } from "../../lib/contract/AgentStatus.ts";
+import type { MountedStatus } from "../../lib/contract/status/AgentStatus.ts";
 import { configMapKeys } from "../../lib/contract/names.ts";
 import { parsePeerDocument, type PeerDocument } from "../../lib/contract/parsePeerDocument.ts";
 import { hashPeers } from "../../lib/contract/renderPeers.ts";

@@ -1,4 +1,4 @@
-import type { PublisherStatus } from "../../lib/contract/AgentStatus.ts";
+import type { PublisherStatus } from "../../lib/contract/status/AgentStatus.ts";
 import type { ElectionTerm } from "../../lib/kube/election/LeaderElector.ts";
 import { Notifier } from "../../lib/runtime/Notifier.ts";
 import { ConfigMapClient } from "./ConfigMapClient.ts";

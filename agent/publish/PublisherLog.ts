@@ -1,6 +1,6 @@
-import type { PublisherStatus } from "../../lib/contract/AgentStatus.ts";
+import type { PublisherStatus } from "../../lib/contract/status/AgentStatus.ts";
 import { formatRevision } from "../../lib/contract/revision.ts";
-import type { WithholdReason } from "../../lib/contract/statusCodes.ts";
+import type { WithholdReason } from "../../lib/contract/status/statusCodes.ts";
 import type { ApiError } from "../../lib/kube/ApiError.ts";
 import type { Log } from "../../lib/runtime/Log.ts";
 import type { PodEvent, PodEvents } from "../PodEvents.ts";

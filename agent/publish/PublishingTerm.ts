@@ -1,5 +1,5 @@
 import { type Revision, formatRevision } from "../../lib/contract/revision.ts";
-import { type WithholdReason, withholdReasons } from "../../lib/contract/statusCodes.ts";
+import { type WithholdReason, withholdReasons } from "../../lib/contract/status/statusCodes.ts";
 import { ApiError } from "../../lib/kube/ApiError.ts";
 import { StandAsideError } from "../../lib/kube/election/TenureEnd.ts";
 import { backoffDelay } from "../../lib/runtime/backoffDelay.ts";

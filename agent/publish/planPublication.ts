@@ -3,7 +3,7 @@ import { parsePeerDocument } from "../../lib/contract/parsePeerDocument.ts";
 import type { Peer } from "../../lib/contract/Peer.ts";
 import { hashPeers, renderPeers } from "../../lib/contract/renderPeers.ts";
 import type { Revision } from "../../lib/contract/revision.ts";
-import { type WithholdReason, withholdReasons } from "../../lib/contract/statusCodes.ts";
+import { type WithholdReason, withholdReasons } from "../../lib/contract/status/statusCodes.ts";
 import type { StoredDocument } from "./readStoredDocument.ts";
 
 /** The first check of a list that shrank by more than half. */

@@ -1,6 +1,6 @@
 import { Histogram } from "prom-client";
-import type { Quorum } from "../../lib/contract/Quorum.ts";
-import { peerSources } from "../../lib/contract/statusCodes.ts";
+import type { Quorum } from "../../lib/contract/status/Quorum.ts";
+import { peerSources } from "../../lib/contract/status/statusCodes.ts";
 import type { ApplyGauges, ApplyMetrics } from "../apply/ApplyReport.ts";
 import type { MountedMetrics } from "../files/MountedList.ts";
 import { MetricSet } from "./MetricSet.ts";

@@ -1,4 +1,4 @@
-import { parseDuration } from "../../lib/contract/settingKinds.ts";
+import { parseDuration } from "../../lib/contract/settings/settingKinds.ts";
 import { ApiError } from "../../lib/kube/ApiError.ts";
 import { systemClock } from "../../lib/runtime/Clock.ts";
 import { type Cluster, clusterHelp, clusterOptions, openCluster } from "../cluster/openCluster.ts";

@@ -1,4 +1,4 @@
-import { settingsByVariable } from "../../lib/contract/readSettings.ts";
+import { settingsByVariable } from "../../lib/contract/settings/readSettings.ts";
 import { ConfigurationError } from "../../lib/runtime/exitCodes.ts";
 import { version } from "../../lib/runtime/runProgram.ts";
 import {

@@ -2,7 +2,7 @@ import type { Cluster as KubeconfigCluster } from "@kubernetes/client-node/dist/
 import { readFile } from "node:fs/promises";
 import { parsePeerDocument } from "../../lib/contract/parsePeerDocument.ts";
 import type { Peer } from "../../lib/contract/Peer.ts";
-import { clusterName, duration } from "../../lib/contract/settingKinds.ts";
+import { clusterName, duration } from "../../lib/contract/settings/settingKinds.ts";
 import { resourcePath } from "../../lib/kube/http/resourcePath.ts";
 import type { CallOptions } from "../../lib/kube/KubeApi.ts";
 import type { ConfigMap, Secret } from "../../lib/kube/KubeObject.ts";

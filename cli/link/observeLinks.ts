@@ -1,4 +1,4 @@
-import type { LinkStatus } from "../../lib/contract/LinkStatus.ts";
+import type { LinkStatus } from "../../lib/contract/status/LinkStatus.ts";
 import { labels } from "../../lib/contract/names.ts";
 import { readRecord } from "../../lib/contract/readFields.ts";
 import { ApiError } from "../../lib/kube/ApiError.ts";

@@ -1,5 +1,5 @@
 import type { Finding, Verdict } from "../Finding.ts";
-import type { LinkStatus } from "../../lib/contract/LinkStatus.ts";
+import type { LinkStatus } from "../../lib/contract/status/LinkStatus.ts";
 import type { AgentReport } from "./readAgentReport.ts";
 
 export interface NamespaceStatus {

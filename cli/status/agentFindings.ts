@@ -1,5 +1,5 @@
-import { maxLedgerAge } from "../../lib/contract/AgentStatus.ts";
-import { countQuorumSet, isAtRisk } from "../../lib/contract/Quorum.ts";
+import { maxLedgerAge } from "../../lib/contract/status/AgentStatus.ts";
+import { countQuorumSet, isAtRisk } from "../../lib/contract/status/Quorum.ts";
 import { type Finding, notVisible } from "../Finding.ts";
 import { describeCore } from "./readAgentReport.ts";
 import type { AgentStatus } from "./Status.ts";

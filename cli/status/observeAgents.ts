@@ -1,6 +1,6 @@
 import type { V1Container, V1EnvVar } from "@kubernetes/client-node";
-import validateStatus from "../../lib/contract/agentStatus.schema.generated.js";
-import { agentVariables } from "../../lib/contract/agentVariables.ts";
+import validateStatus from "../../lib/contract/status/agentStatus.schema.generated.js";
+import { agentVariables } from "../../lib/contract/settings/agentVariables.ts";
 import { annotations, labels, names } from "../../lib/contract/names.ts";
 import { readList, readName, readRecord, readText } from "../../lib/contract/readFields.ts";
 import { ApiError } from "../../lib/kube/ApiError.ts";

@@ -5,7 +5,7 @@ import type { Collection } from "../../lib/kube/KubeApi.ts";
 import type { Clock } from "../../lib/runtime/Clock.ts";
 import type { ClusterPod, ConfigMap, KubeObject } from "../../lib/kube/KubeObject.ts";
 import type { InjectionSettings } from "../../webhook/inject/injectionSettings.ts";
-import type { LinkStatus } from "../../lib/contract/LinkStatus.ts";
+import type { LinkStatus } from "../../lib/contract/status/LinkStatus.ts";
 import {
   chooseInstallation,
   deployedSettings,

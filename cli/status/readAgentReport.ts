@@ -1,4 +1,4 @@
-import { countQuorumSet, type Quorum, readQuorum } from "../../lib/contract/Quorum.ts";
+import { countQuorumSet, type Quorum, readQuorum } from "../../lib/contract/status/Quorum.ts";
 import { readFields } from "../../lib/contract/readFields.ts";
 
 /** One peer, as an agent reports it. */

@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import * as fc from "fast-check";
 import { parseAgentSettings } from "../../agent/agentSettings.ts";
-import { agentVariables } from "../../lib/contract/agentVariables.ts";
-import { settingsByVariable } from "../../lib/contract/readSettings.ts";
+import { agentVariables } from "../../lib/contract/settings/agentVariables.ts";
+import { settingsByVariable } from "../../lib/contract/settings/readSettings.ts";
 import { ConfigurationError } from "../../lib/runtime/exitCodes.ts";
 
 const variables = Object.keys(settingsByVariable(agentVariables));

@@ -17,8 +17,8 @@ import { openPeersObjects } from "../lab/memory-api/openNamespace.ts";
 import { peersObjects } from "../lab/peersObjects.ts";
 import { TroubledApi } from "../lab/TroubledApi.ts";
 import { SeededRandom } from "../simulation/SeededRandom.ts";
-import { RecordedLog } from "../lib/kube/election/RecordedLog.ts";
-import { VirtualClock } from "../lib/runtime/VirtualClock.ts";
+import { RecordedLog } from "../lab/RecordedLog.ts";
+import { VirtualClock } from "../lab/VirtualClock.ts";
 import { objects } from "./discover/objects.ts";
 import { makePeer } from "./publish/makePeer.ts";
 

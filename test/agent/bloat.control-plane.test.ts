@@ -12,8 +12,8 @@ import { kubeconfigText } from "../lab/stage/kubeconfigText.ts";
 import { ManagedProcess } from "../lab/stage/ManagedProcess.ts";
 import { MemoryGroup, peakMemory } from "../lab/stage/MemoryGroup.ts";
 import { readLimits } from "../lab/stage/readLimits.ts";
-import { eventually } from "../lib/runtime/eventually.ts";
-import { AgentsOnServer } from "./server/AgentsOnServer.ts";
+import { eventually } from "../lab/eventually.ts";
+import { AgentsOnServer } from "../lab/fleet/AgentsOnServer.ts";
 
 const control = await useControlPlane(import.meta.url, { alone: true });
 

@@ -2,13 +2,13 @@ import assert from "node:assert/strict";
 import { after, before, describe, it } from "node:test";
 import { setTimeout as pass } from "node:timers/promises";
 import { useControlPlane } from "../control-plane/useControlPlane.ts";
-import { eventually } from "../lib/runtime/eventually.ts";
+import { eventually } from "../lab/eventually.ts";
 import { MeasuredLink } from "../webhook/provision/links/MeasuredLink.ts";
-import { AgentsOnServer } from "./server/AgentsOnServer.ts";
-import { AuditLog } from "./server/AuditLog.ts";
-import type { AuditedRequest } from "./server/AuditLog.ts";
-import { readServerMetrics } from "./server/ServerMetrics.ts";
-import type { ServerCount } from "./server/ServerMetrics.ts";
+import { AgentsOnServer } from "../lab/fleet/AgentsOnServer.ts";
+import { AuditLog } from "../lab/fleet/AuditLog.ts";
+import type { AuditedRequest } from "../lab/fleet/AuditLog.ts";
+import { readServerMetrics } from "../lab/fleet/ServerMetrics.ts";
+import type { ServerCount } from "../lab/fleet/ServerMetrics.ts";
 
 // Use a dedicated server, because requests from other tests would count too.
 const control = await useControlPlane(import.meta.url, { auditPolicy: AuditLog.policy });

@@ -4,9 +4,9 @@ import type { ConfigMap } from "../../lib/kube/KubeObject.ts";
 import { useControlPlane } from "../control-plane/useControlPlane.ts";
 import { FaultyProxy } from "../lib/kube/http/FaultyProxy.ts";
 import type { Fault, ProxiedRequest } from "../lib/kube/http/FaultyProxy.ts";
-import { eventually, patience } from "../lib/runtime/eventually.ts";
-import { AgentsOnServer } from "./server/AgentsOnServer.ts";
-import type { RunningAgent } from "./server/RunningAgent.ts";
+import { eventually, patience } from "../lab/eventually.ts";
+import { AgentsOnServer } from "../lab/fleet/AgentsOnServer.ts";
+import type { RunningAgent } from "../lab/fleet/RunningAgent.ts";
 
 const control = await useControlPlane(import.meta.url, { alone: true });
 /** Few enough that the agent stands for election. */

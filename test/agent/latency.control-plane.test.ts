@@ -3,9 +3,9 @@ import { after, before, describe, it } from "node:test";
 import type { TestContext } from "node:test";
 import type { ConfigMap } from "../../lib/kube/KubeObject.ts";
 import { useControlPlane } from "../control-plane/useControlPlane.ts";
-import { eventually, patience } from "../lib/runtime/eventually.ts";
-import { AgentsOnServer } from "./server/AgentsOnServer.ts";
-import type { RunningAgent } from "./server/RunningAgent.ts";
+import { eventually, patience } from "../lab/eventually.ts";
+import { AgentsOnServer } from "../lab/fleet/AgentsOnServer.ts";
+import type { RunningAgent } from "../lab/fleet/RunningAgent.ts";
 import { summarize } from "../../tools/bench/measure/summarize.ts";
 
 const control = await useControlPlane(import.meta.url, { alone: true });

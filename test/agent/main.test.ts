@@ -11,7 +11,7 @@ import { systemClock } from "../../lib/runtime/Clock.ts";
 import { MemoryApi } from "../lab/memory-api/MemoryApi.ts";
 import { MemoryApiServer } from "../lab/memory-api/MemoryApiServer.ts";
 import { ManagedProcess } from "../lab/stage/ManagedProcess.ts";
-import { eventually, patience } from "../lib/runtime/eventually.ts";
+import { eventually, patience } from "../lab/eventually.ts";
 
 const program = fileURLToPath(new URL("../../agent/main.ts", import.meta.url));
 

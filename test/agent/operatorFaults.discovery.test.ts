@@ -8,7 +8,7 @@ import type { Peer } from "../../lib/contract/Peer.ts";
 import { renderPeers } from "../../lib/contract/renderPeers.ts";
 import { ApiError } from "../../lib/kube/ApiError.ts";
 import { TroubledApi } from "../lab/TroubledApi.ts";
-import { VirtualClock } from "../lib/runtime/VirtualClock.ts";
+import { VirtualClock } from "../lab/VirtualClock.ts";
 import { ApplierScene } from "./apply/ApplierScene.ts";
 import { objects } from "./discover/objects.ts";
 import { picture } from "./discover/picture.ts";

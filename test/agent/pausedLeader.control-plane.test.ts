@@ -11,8 +11,8 @@ import { useControlPlane } from "../control-plane/useControlPlane.ts";
 import { freePort } from "../lab/stage/freePort.ts";
 import { kubeconfigText } from "../lab/stage/kubeconfigText.ts";
 import { ManagedProcess } from "../lab/stage/ManagedProcess.ts";
-import { eventually, patience } from "../lib/runtime/eventually.ts";
-import { AgentsOnServer } from "./server/AgentsOnServer.ts";
+import { eventually, patience } from "../lab/eventually.ts";
+import { AgentsOnServer } from "../lab/fleet/AgentsOnServer.ts";
 
 const control = await useControlPlane(import.meta.url, { alone: true });
 

@@ -14,8 +14,8 @@ import { MemoryApi } from "../lab/memory-api/MemoryApi.ts";
 import { openPeersObjects } from "../lab/memory-api/openNamespace.ts";
 import { peersObjects } from "../lab/peersObjects.ts";
 import { TroubledApi } from "../lab/TroubledApi.ts";
-import { RecordedLog } from "../lib/kube/election/RecordedLog.ts";
-import { VirtualClock } from "../lib/runtime/VirtualClock.ts";
+import { RecordedLog } from "../lab/RecordedLog.ts";
+import { VirtualClock } from "../lab/VirtualClock.ts";
 import { objects } from "./discover/objects.ts";
 
 const minute = 60_000;

@@ -5,7 +5,7 @@ import type { HttpKubeApi } from "../../lib/kube/http/HttpKubeApi.ts";
 import type { KubeObject, RoleBinding } from "../../lib/kube/KubeObject.ts";
 import type { Subject } from "../../webhook/provision/plan/ProvisionObservation.ts";
 import { useControlPlane } from "../control-plane/useControlPlane.ts";
-import { eventually } from "../lib/runtime/eventually.ts";
+import { eventually } from "../lab/eventually.ts";
 import { AttackedCluster } from "./AttackedCluster.ts";
 import { eventuallySays, outcome } from "./outcome.ts";
 

@@ -4,7 +4,7 @@ import { after, before, describe, it } from "node:test";
 import { labels } from "../../lib/contract/names.ts";
 import type { HttpKubeApi } from "../../lib/kube/http/HttpKubeApi.ts";
 import { useControlPlane } from "../control-plane/useControlPlane.ts";
-import { eventually, patience } from "../lib/runtime/eventually.ts";
+import { eventually, patience } from "../lab/eventually.ts";
 import type { RunningProvisioner } from "../webhook/provision/RunningProvisioner.ts";
 import { AttackedCluster } from "./AttackedCluster.ts";
 import { outcome } from "./outcome.ts";

@@ -5,7 +5,7 @@ import { summarize } from "../../tools/bench/measure/summarize.ts";
 import { makePeer } from "../agent/publish/makePeer.ts";
 import { makeStored } from "../agent/publish/makeStored.ts";
 import { useControlPlane } from "../control-plane/useControlPlane.ts";
-import { eventually, patience } from "../lib/runtime/eventually.ts";
+import { eventually, patience } from "../lab/eventually.ts";
 import { AttackedCluster, type Caller } from "./AttackedCluster.ts";
 
 const control = await useControlPlane(import.meta.url);

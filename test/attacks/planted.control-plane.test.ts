@@ -6,7 +6,7 @@ import type { ConfigMap } from "../../lib/kube/KubeObject.ts";
 import { makePeer } from "../agent/publish/makePeer.ts";
 import { makeStored } from "../agent/publish/makeStored.ts";
 import { useControlPlane } from "../control-plane/useControlPlane.ts";
-import { eventually, patience } from "../lib/runtime/eventually.ts";
+import { eventually, patience } from "../lab/eventually.ts";
 import { AttackedCluster, type Caller } from "./AttackedCluster.ts";
 import { eventuallySays, outcome } from "./outcome.ts";
 

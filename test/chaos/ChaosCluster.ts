@@ -5,7 +5,7 @@ import { startControlPlane, type StartedControlPlane } from "../control-plane/st
 import { RealPlane } from "../lab/stage/planes.ts";
 import { Stage } from "../lab/stage/Stage.ts";
 import { FakeCores, type StagedFakeCore } from "../lab/stage/StageCore.ts";
-import { eventually } from "../lib/runtime/eventually.ts";
+import { eventually } from "../lab/eventually.ts";
 import { AgentRights } from "./AgentRights.ts";
 import { auditPolicy } from "./auditLog.ts";
 import type { SuspensionAsk } from "./findPresences.ts";

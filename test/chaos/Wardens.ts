@@ -1,7 +1,7 @@
 import { systemClock } from "../../lib/runtime/Clock.ts";
 import type { RunningAgent } from "../lab/stage/Kubelet.ts";
 import type { ProcessCircumstances } from "../lab/stage/ManagedProcess.ts";
-import { eventually } from "../lib/runtime/eventually.ts";
+import { eventually } from "../lab/eventually.ts";
 import type { SeededRandom } from "../simulation/SeededRandom.ts";
 import type { ChaosCluster } from "./ChaosCluster.ts";
 

@@ -2,7 +2,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { systemClock } from "../../lib/runtime/Clock.ts";
-import { eventually } from "../lib/runtime/eventually.ts";
+import { eventually } from "../lab/eventually.ts";
 import { SeededRandom } from "../simulation/SeededRandom.ts";
 import { readAuditLog } from "./auditLog.ts";
 import { ChaosCluster } from "./ChaosCluster.ts";

@@ -9,7 +9,7 @@ import type { KubeObject } from "../../lib/kube/KubeObject.ts";
 import { useControlPlane } from "../control-plane/useControlPlane.ts";
 import { RealPlane } from "../lab/stage/planes.ts";
 import { WebhookReplica } from "../lab/stage/WebhookReplica.ts";
-import { eventually, patience } from "../lib/runtime/eventually.ts";
+import { eventually, patience } from "../lab/eventually.ts";
 
 /** Needs its own server: other tests would add and remove kinds while this test lists them all. */
 const control = await useControlPlane(import.meta.url, { alone: true });

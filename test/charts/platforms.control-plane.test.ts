@@ -3,7 +3,7 @@ import { after, before, describe, it } from "node:test";
 import { fileURLToPath } from "node:url";
 import type { KubeObject } from "../../lib/kube/KubeObject.ts";
 import type { LabelSelector } from "../../lib/kube/matchesSelector.ts";
-import { eventually, patience } from "../lib/runtime/eventually.ts";
+import { eventually, patience } from "../lab/eventually.ts";
 import { useControlPlane } from "../control-plane/useControlPlane.ts";
 import { relabel, type Relabeling } from "./relabel.ts";
 import { renderChart, type Rendering } from "./renderChart.ts";

@@ -9,7 +9,7 @@ import type { KubeObject } from "../../lib/kube/KubeObject.ts";
 import { useControlPlane } from "../control-plane/useControlPlane.ts";
 import { RealPlane } from "../lab/stage/planes.ts";
 import { WebhookReplica } from "../lab/stage/WebhookReplica.ts";
-import { eventually, patience } from "../lib/runtime/eventually.ts";
+import { eventually, patience } from "../lab/eventually.ts";
 
 const control = await useControlPlane(import.meta.url);
 const folder = (path: string): string => fileURLToPath(new URL(path, import.meta.url));

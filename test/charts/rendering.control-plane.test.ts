@@ -3,7 +3,7 @@ import { readFile, writeFile } from "node:fs/promises";
 import { before, describe, it } from "node:test";
 import { fileURLToPath } from "node:url";
 import type { KubeObject } from "../../lib/kube/KubeObject.ts";
-import { settingsByVariable } from "../../lib/contract/readSettings.ts";
+import { settingsByVariable } from "../../lib/contract/settings/readSettings.ts";
 import { parseWebhookSettings, webhookVariables } from "../../webhook/webhookSettings.ts";
 import { readValues, type ChartValue } from "../../tools/scripts/generate/generateValuesTable.ts";
 import manifest from "../../package.json" with { type: "json" };

@@ -13,7 +13,7 @@ import { systemClock } from "../../lib/runtime/Clock.ts";
 import { readLink } from "../../webhook/provision/links/readLink.ts";
 import { MemoryApi } from "../lab/memory-api/MemoryApi.ts";
 import { MemoryApiServer } from "../lab/memory-api/MemoryApiServer.ts";
-import { eventually, patience } from "../lib/runtime/eventually.ts";
+import { eventually, patience } from "../lab/eventually.ts";
 import { installation } from "./cluster/installation.ts";
 import { livePod } from "./explain/podObservation.ts";
 import { RecordedTerminal } from "./RecordedTerminal.ts";

@@ -12,7 +12,7 @@ import { labels } from "../../lib/contract/names.ts";
 import { exitCodes } from "../../lib/runtime/exitCodes.ts";
 import { useControlPlane } from "../control-plane/useControlPlane.ts";
 import { kubeconfigText } from "../lab/stage/kubeconfigText.ts";
-import { eventually, patience } from "../lib/runtime/eventually.ts";
+import { eventually, patience } from "../lab/eventually.ts";
 import { RecordedTerminal } from "./RecordedTerminal.ts";
 
 const control = await useControlPlane(import.meta.url, { alone: true });

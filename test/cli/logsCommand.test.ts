@@ -9,7 +9,7 @@ import { test } from "node:test";
 import { renderLogLine } from "../../cli/logsCommand.ts";
 import { runCommandLine } from "../../cli/runCommandLine.ts";
 import { kubeconfigText } from "../lab/stage/kubeconfigText.ts";
-import { eventually, patience } from "../lib/runtime/eventually.ts";
+import { eventually, patience } from "../lab/eventually.ts";
 import { RecordedTerminal } from "./RecordedTerminal.ts";
 
 const time = "2026-03-01T00:00:10.123Z";

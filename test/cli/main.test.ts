@@ -8,7 +8,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { describe, test } from "node:test";
-import { settingsByVariable } from "../../lib/contract/readSettings.ts";
+import { settingsByVariable } from "../../lib/contract/settings/readSettings.ts";
 import manifest from "../../package.json" with { type: "json" };
 import { injectionVariables } from "../../webhook/inject/injectionSettings.ts";
 import { kubeconfigText } from "../lab/stage/kubeconfigText.ts";

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parse } from "yaml";
 import { kubeconfigText } from "../lab/stage/kubeconfigText.ts";
-import { eventually, patience } from "../lib/runtime/eventually.ts";
+import { eventually, patience } from "../lab/eventually.ts";
 import { callServer, type ServerAnswer, type ServerCall } from "./callServer.ts";
 import { runCommand } from "../lab/runCommand.ts";
 import { freePort } from "../lab/stage/freePort.ts";

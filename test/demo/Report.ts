@@ -1,6 +1,6 @@
 import { styleText } from "node:util";
 import { hasColors } from "../../cli/VisibleTerminal.ts";
-import { eventually } from "../lib/runtime/eventually.ts";
+import { eventually } from "../lab/eventually.ts";
 
 /** One step of the demo: what was done, what changed because of it, and how long that took. */
 export interface StepResult {

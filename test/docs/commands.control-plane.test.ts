@@ -6,7 +6,7 @@ import { HttpKubeApi } from "../../lib/kube/http/HttpKubeApi.ts";
 import type { KubeConnection } from "../../lib/kube/KubeConnection.ts";
 import { systemClock } from "../../lib/runtime/Clock.ts";
 import { useControlPlane } from "../control-plane/useControlPlane.ts";
-import { eventually } from "../lib/runtime/eventually.ts";
+import { eventually } from "../lab/eventually.ts";
 import { RunningProvisioner } from "../webhook/provision/RunningProvisioner.ts";
 import manifest from "../../package.json" with { type: "json" };
 import { type CommandBlock, readCommandBlocks, readQuotedCommands } from "./readCommandBlocks.ts";

@@ -8,7 +8,7 @@ import { useControlPlane } from "../control-plane/useControlPlane.ts";
 import { RealPlane } from "../lab/stage/planes.ts";
 import { Stage } from "../lab/stage/Stage.ts";
 import { FakeCores } from "../lab/stage/StageCore.ts";
-import { eventually } from "../lib/runtime/eventually.ts";
+import { eventually } from "../lab/eventually.ts";
 import { readCommandBlocks } from "./readCommandBlocks.ts";
 import { runCommands } from "./runCommands.ts";
 

@@ -14,7 +14,7 @@ import { renderLogLine } from "../../cli/logsCommand.ts";
 import type { KubeObject } from "../../lib/kube/KubeObject.ts";
 import { findBinaries } from "../control-plane/binaries.ts";
 import { lookAround } from "../demo/lookAround.ts";
-import { eventually, patience } from "../lib/runtime/eventually.ts";
+import { eventually, patience } from "../lab/eventually.ts";
 import { runCommand } from "../lab/runCommand.ts";
 import type { LogLine } from "../lab/stage/ManagedProcess.ts";
 import { FakeCores } from "../lab/stage/StageCore.ts";

@@ -11,7 +11,7 @@ import { runSteps } from "../demo/steps.ts";
 import { RealPlane } from "../lab/stage/planes.ts";
 import { Stage } from "../lab/stage/Stage.ts";
 import { FakeCores, type StagedFakeCore } from "../lab/stage/StageCore.ts";
-import { eventually, patience } from "../lib/runtime/eventually.ts";
+import { eventually, patience } from "../lab/eventually.ts";
 
 const control = await useControlPlane(import.meta.url, { alone: true });
 

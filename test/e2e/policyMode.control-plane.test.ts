@@ -14,7 +14,7 @@ import type { PodContainer } from "../../webhook/inject/Pod.ts";
 import { allowedAccess } from "../charts/allowedAccess.ts";
 import { RecordedTerminal } from "../cli/RecordedTerminal.ts";
 import { useControlPlane } from "../control-plane/useControlPlane.ts";
-import { eventually, patience } from "../lib/runtime/eventually.ts";
+import { eventually, patience } from "../lab/eventually.ts";
 import { RealPlane } from "../lab/stage/planes.ts";
 import { WebhookReplica } from "../lab/stage/WebhookReplica.ts";
 

@@ -11,7 +11,7 @@ import { authoritySecret, readAuthority } from "../../webhook/tls/authoritySecre
 import { readCaBundles } from "../../webhook/tls/CaBundles.ts";
 import { type CertificateAuthority, issueAuthority } from "../../webhook/tls/CertificateAuthority.ts";
 import { useControlPlane } from "../control-plane/useControlPlane.ts";
-import { eventually, patience } from "../lib/runtime/eventually.ts";
+import { eventually, patience } from "../lab/eventually.ts";
 import { Balancer } from "../lab/stage/Balancer.ts";
 import { RealPlane } from "../lab/stage/planes.ts";
 import { WebhookReplica } from "../lab/stage/WebhookReplica.ts";

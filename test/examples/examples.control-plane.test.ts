@@ -9,7 +9,7 @@ import { parseInjectionSettings } from "../../webhook/inject/injectionSettings.t
 import { planInjection } from "../../webhook/inject/planInjection.ts";
 import { runTool } from "../control-plane/startControlPlane.ts";
 import { useControlPlane } from "../control-plane/useControlPlane.ts";
-import { eventually, patience } from "../lib/runtime/eventually.ts";
+import { eventually, patience } from "../lab/eventually.ts";
 import { patchPod } from "../webhook/inject/patchPod.ts";
 import { gitopsDefinitions } from "./definitions.ts";
 import { listingOf } from "./listingOf.ts";

@@ -6,7 +6,7 @@ import { after, before, describe, it } from "node:test";
 import { parse, parseAllDocuments } from "yaml";
 import type { KubeObject } from "../../lib/kube/KubeObject.ts";
 import { useControlPlane } from "../control-plane/useControlPlane.ts";
-import { eventually } from "../lib/runtime/eventually.ts";
+import { eventually } from "../lab/eventually.ts";
 import { readExamples } from "./readExamples.ts";
 
 /**

@@ -1,15 +1,15 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { peerProbe } from "../../agent/core/PeerProbe.ts";
-import type { PeerStatus } from "../../lib/contract/AgentStatus.ts";
+import type { PeerStatus } from "../../lib/contract/status/AgentStatus.ts";
 import { names } from "../../lib/contract/names.ts";
 import type { KubeApi } from "../../lib/kube/KubeApi.ts";
 import { systemClock } from "../../lib/runtime/Clock.ts";
 import type { Log, LogFields } from "../../lib/runtime/Log.ts";
-import { RunningAgent } from "../agent/server/RunningAgent.ts";
+import { RunningAgent } from "../lab/fleet/RunningAgent.ts";
 import type { RealCore } from "../lab/real-core/RealCore.ts";
 import { MountedConfigMap } from "../lab/stage/MountedConfigMap.ts";
-import type { RecordedLine } from "../lib/kube/election/RecordedLog.ts";
+import type { RecordedLine } from "../lab/RecordedLog.ts";
 import { ApiLine } from "../simulation/ApiLine.ts";
 import { FaultyApi } from "../simulation/FaultyApi.ts";
 import { SeededRandom } from "../simulation/SeededRandom.ts";

@@ -1,6 +1,6 @@
 import type { CoreApi, CorePeers, CoreResult } from "../../agent/core/CoreApi.ts";
 import { coreFailure } from "../../agent/core/readAnswer.ts";
-import type { CoreInfo } from "../../lib/contract/AgentStatus.ts";
+import type { CoreInfo } from "../../lib/contract/status/AgentStatus.ts";
 import type { Clock } from "../../lib/runtime/Clock.ts";
 import type { SeededRandom } from "./SeededRandom.ts";
 

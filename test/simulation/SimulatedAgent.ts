@@ -1,7 +1,7 @@
 import { Agent } from "../../agent/Agent.ts";
 import type { AgentSettings } from "../../agent/agentSettings.ts";
 import type { PeerProbe } from "../../agent/core/PeerProbe.ts";
-import type { AgentStatus } from "../../lib/contract/AgentStatus.ts";
+import type { AgentStatus } from "../../lib/contract/status/AgentStatus.ts";
 import { names } from "../../lib/contract/names.ts";
 import { ModelCoreApi } from "../lab/fake-core/ModelCoreApi.ts";
 import { FaultyCore } from "./FaultyCore.ts";

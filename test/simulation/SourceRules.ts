@@ -1,4 +1,4 @@
-import type { AgentStatus } from "../../lib/contract/AgentStatus.ts";
+import type { AgentStatus } from "../../lib/contract/status/AgentStatus.ts";
 import { configMapKeys } from "../../lib/contract/names.ts";
 import type { Peer } from "../../lib/contract/Peer.ts";
 import { readList } from "./readList.ts";

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import type { AgentStatus } from "../../lib/contract/AgentStatus.ts";
+import type { AgentStatus } from "../../lib/contract/status/AgentStatus.ts";
 import { annotations, configMapKeys } from "../../lib/contract/names.ts";
 import { parsePeerDocument } from "../../lib/contract/parsePeerDocument.ts";
 import { hashPeers, renderPeers } from "../../lib/contract/renderPeers.ts";

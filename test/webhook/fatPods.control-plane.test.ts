@@ -10,7 +10,7 @@ import { keptFields } from "../../webhook/keptFields.ts";
 import { readServiceAccount } from "../../webhook/provision/plan/ProvisionObservation.ts";
 import { callServer } from "../control-plane/callServer.ts";
 import { useControlPlane } from "../control-plane/useControlPlane.ts";
-import { eventually, patience } from "../lib/runtime/eventually.ts";
+import { eventually, patience } from "../lab/eventually.ts";
 
 // Megabyte-sized pods would slow down every pod list request.
 const control = await useControlPlane(import.meta.url, { alone: true });

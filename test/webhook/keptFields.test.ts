@@ -10,7 +10,7 @@ import { planInjection } from "../../webhook/inject/planInjection.ts";
 import { keptFields, keptFieldsFor } from "../../webhook/keptFields.ts";
 import { describeEviction, planRemediation } from "../../webhook/survey/planRemediation.ts";
 import { planBindings } from "../../webhook/provision/plan/planBindings.ts";
-import { planCopies } from "../../webhook/provision/plan/planCopies.ts";
+import { planCopies } from "../../webhook/provision/plan/list/planCopies.ts";
 import { readServiceAccount } from "../../webhook/provision/plan/ProvisionObservation.ts";
 import { makePeer } from "../agent/publish/makePeer.ts";
 import { makeStored } from "../agent/publish/makeStored.ts";

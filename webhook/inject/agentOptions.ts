@@ -1,6 +1,6 @@
 import { annotations as names, prefix } from "../../lib/contract/names.ts";
-import type { Kind } from "../../lib/contract/readSettings.ts";
-import { choice } from "../../lib/contract/settingKinds.ts";
+import type { Kind } from "../../lib/contract/settings/readSettings.ts";
+import { choice } from "../../lib/contract/settings/settingKinds.ts";
 import { type InjectionSettings, injectionVariables } from "./injectionSettings.ts";
 import { parseQuantity } from "./resources/Amounts.ts";
 

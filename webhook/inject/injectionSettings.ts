@@ -1,11 +1,11 @@
-import { agentVariables } from "../../lib/contract/agentVariables.ts";
+import { agentVariables } from "../../lib/contract/settings/agentVariables.ts";
 import {
   type Kind,
   readSettings,
   type Setting,
   setting,
   type SettingsOf,
-} from "../../lib/contract/readSettings.ts";
+} from "../../lib/contract/settings/readSettings.ts";
 import {
   boundedText,
   choice,
@@ -14,7 +14,7 @@ import {
   text,
   unparsed,
   wholeNumber,
-} from "../../lib/contract/settingKinds.ts";
+} from "../../lib/contract/settings/settingKinds.ts";
 import { parseQuantity } from "./resources/Amounts.ts";
 
 const image = text(

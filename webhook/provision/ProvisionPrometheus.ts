@@ -1,5 +1,5 @@
 import { Counter, Gauge, type Registry } from "prom-client";
-import type { LinkStatus } from "../../lib/contract/LinkStatus.ts";
+import type { LinkStatus } from "../../lib/contract/status/LinkStatus.ts";
 import type { ProblemCounts, ProvisionMetrics } from "./ProvisionReport.ts";
 
 /** The provisioner's metrics; all zero in a replica that does not lead. */

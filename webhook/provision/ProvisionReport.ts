@@ -1,4 +1,4 @@
-import type { LinkStatus } from "../../lib/contract/LinkStatus.ts";
+import type { LinkStatus } from "../../lib/contract/status/LinkStatus.ts";
 import type { ApiError } from "../../lib/kube/ApiError.ts";
 import type { EventNote, EventRecorder } from "../../lib/kube/EventRecorder.ts";
 import type { KubeObject } from "../../lib/kube/KubeObject.ts";

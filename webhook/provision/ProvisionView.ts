@@ -18,7 +18,7 @@ import { runTasks } from "../../lib/runtime/runTasks.ts";
 import type { PodObservation } from "../survey/surveyPods.ts";
 import type { LinkedClusters } from "./links/LinkedClusters.ts";
 import type { ListMemory } from "./ListMemory.ts";
-import type { ListCopy } from "./plan/ListCopy.ts";
+import type { ListCopy } from "./plan/list/ListCopy.ts";
 import { ownLabels } from "./plan/ProvisionAction.ts";
 import {
   type LinksObservation,

@@ -1,4 +1,4 @@
-import type { LinkStatus } from "../../lib/contract/LinkStatus.ts";
+import type { LinkStatus } from "../../lib/contract/status/LinkStatus.ts";
 import type { ApiError } from "../../lib/kube/ApiError.ts";
 import type { ElectionTerm } from "../../lib/kube/election/LeaderElector.ts";
 import type { EventRecorder } from "../../lib/kube/EventRecorder.ts";
@@ -18,7 +18,7 @@ import type { LinkedClusterOptions } from "./links/LinkedCluster.ts";
 import { LinkedClusters } from "./links/LinkedClusters.ts";
 import { ListMemory } from "./ListMemory.ts";
 import { findCrowdedNamespaces } from "./plan/planBindings.ts";
-import { copiesWaitFor, type CopyObstacle, findCopyObstacle } from "./plan/planCopies.ts";
+import { copiesWaitFor, type CopyObstacle, findCopyObstacle } from "./plan/list/planCopies.ts";
 import { planProvision } from "./plan/planProvision.ts";
 import { isOwn, placeOf } from "./plan/ProvisionAction.ts";
 import type { ProvisionObservation, ProvisionSettings } from "./plan/ProvisionObservation.ts";

@@ -1,6 +1,6 @@
-import type { PeerStatus } from "../../../lib/contract/AgentStatus.ts";
+import type { PeerStatus } from "../../../lib/contract/status/AgentStatus.ts";
 import type { AnyPeer } from "../../../lib/contract/Peer.ts";
-import type { PeerState } from "../../../lib/contract/statusCodes.ts";
+import type { PeerState } from "../../../lib/contract/status/statusCodes.ts";
 import type { DialRecord } from "../CoreAttempts.ts";
 import type { Contact } from "./PeerContacts.ts";
 

@@ -1,4 +1,4 @@
-import type { Omission } from "../../../lib/contract/AgentStatus.ts";
+import type { Omission } from "../../../lib/contract/status/AgentStatus.ts";
 import { isIpv4 } from "../../../lib/contract/ipv4.ts";
 import type { AnyPeer } from "../../../lib/contract/Peer.ts";
 import type { ObservedNetwork } from "../read/observedNetwork.ts";

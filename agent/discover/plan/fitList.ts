@@ -1,4 +1,4 @@
-import type { Omission } from "../../../lib/contract/AgentStatus.ts";
+import type { Omission } from "../../../lib/contract/status/AgentStatus.ts";
 import { comparePeers, compareText, type Peer, tenantOf } from "../../../lib/contract/Peer.ts";
 import { peerBytes } from "../../../lib/contract/renderPeers.ts";
 import type { ObservedSlice } from "../read/readEndpointSlice.ts";

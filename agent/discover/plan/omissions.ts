@@ -1,6 +1,6 @@
-import type { Omission } from "../../../lib/contract/AgentStatus.ts";
+import type { Omission } from "../../../lib/contract/status/AgentStatus.ts";
 import { labels } from "../../../lib/contract/names.ts";
-import { type OmissionReason, omissionReasons } from "../../../lib/contract/statusCodes.ts";
+import { type OmissionReason, omissionReasons } from "../../../lib/contract/status/statusCodes.ts";
 import type { Picture } from "../../Picture.ts";
 import type { ObservedNetwork } from "../read/observedNetwork.ts";
 

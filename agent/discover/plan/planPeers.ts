@@ -1,4 +1,4 @@
-import type { Omission } from "../../../lib/contract/AgentStatus.ts";
+import type { Omission } from "../../../lib/contract/status/AgentStatus.ts";
 import {
   comparePeers,
   compareText,

@@ -1,7 +1,7 @@
 import { addressFault, isIpv4 } from "../../../lib/contract/ipv4.ts";
-import { port } from "../../../lib/contract/settingKinds.ts";
-import { isHostname } from "../../../lib/contract/staticPeers.ts";
-import type { OmissionReason } from "../../../lib/contract/statusCodes.ts";
+import { port } from "../../../lib/contract/settings/settingKinds.ts";
+import { isHostname } from "../../../lib/contract/settings/staticPeers.ts";
+import type { OmissionReason } from "../../../lib/contract/status/statusCodes.ts";
 import { leaveOut, type NoEntry } from "./omissions.ts";
 
 /** Where others reach a validator. Without a port, it is the pod's. */

@@ -1,6 +1,6 @@
 import { isIpv4 } from "../../../lib/contract/ipv4.ts";
 import { readList, readName, readRecord, readText } from "../../../lib/contract/readFields.ts";
-import { isHostname } from "../../../lib/contract/staticPeers.ts";
+import { isHostname } from "../../../lib/contract/settings/staticPeers.ts";
 import { readPeerPort } from "./readEndpointSlice.ts";
 
 /** Where a Service's load balancer accepts peers. */

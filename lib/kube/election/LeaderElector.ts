@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import type { Leadership } from "../../contract/AgentStatus.ts";
+import type { Leadership } from "../../contract/status/AgentStatus.ts";
 import type { Clock } from "../../runtime/Clock.ts";
 import type { Heartbeat } from "../../runtime/Heartbeat.ts";
 import type { Log } from "../../runtime/Log.ts";

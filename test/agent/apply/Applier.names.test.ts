@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { afterEach, describe, it } from "node:test";
-import type { PeerStatus } from "../../../lib/contract/AgentStatus.ts";
+import type { PeerStatus } from "../../../lib/contract/status/AgentStatus.ts";
 import { ApplierScene } from "./ApplierScene.ts";
 import { makeExternal } from "./makeExternal.ts";
 import { makeValidator } from "./makeValidator.ts";

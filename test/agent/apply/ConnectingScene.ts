@@ -4,8 +4,8 @@ import { CoreModel } from "../../lab/fake-core/CoreModel.ts";
 import { FakeCore } from "../../lab/fake-core/FakeCore.ts";
 import { FakeNetwork } from "../../lab/fake-core/FakeNetwork.ts";
 import { MountedDirectory } from "../files/MountedDirectory.ts";
-import { RunningAgent } from "../server/RunningAgent.ts";
-import type { RunningAgentOptions } from "../server/RunningAgent.ts";
+import { RunningAgent } from "../../lab/fleet/RunningAgent.ts";
+import type { RunningAgentOptions } from "../../lab/fleet/RunningAgent.ts";
 import { makeValidator } from "./makeValidator.ts";
 
 const passphrase = "Test SDF Network ; September 2015";

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { PeerSelection } from "../../../agent/apply/PeerSelection.ts";
 import type { MountedDocument } from "../../../agent/files/MountedList.ts";
-import type { PeerSelectionStatus } from "../../../lib/contract/AgentStatus.ts";
+import type { PeerSelectionStatus } from "../../../lib/contract/status/AgentStatus.ts";
 import type { Peer } from "../../../lib/contract/Peer.ts";
-import { RecordedLog } from "../../lib/kube/election/RecordedLog.ts";
-import { VirtualClock } from "../../lib/runtime/VirtualClock.ts";
+import { RecordedLog } from "../../lab/RecordedLog.ts";
+import { VirtualClock } from "../../lab/VirtualClock.ts";
 import { makeDocument } from "./makeDocument.ts";
 import { ScriptedPicture } from "./ScriptedPicture.ts";
 

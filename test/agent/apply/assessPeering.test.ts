@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { assessPeering, type Peering, type PeeringFindings } from "../../../agent/apply/assessPeering.ts";
 import { coreFailure } from "../../../agent/core/readAnswer.ts";
-import type { CoreInfo } from "../../../lib/contract/AgentStatus.ts";
+import type { CoreInfo } from "../../../lib/contract/status/AgentStatus.ts";
 import type { AnyPeer, Peer } from "../../../lib/contract/Peer.ts";
 import { makeInfo } from "./makeInfo.ts";
 import { makeValidator } from "./makeValidator.ts";

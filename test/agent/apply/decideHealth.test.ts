@@ -5,7 +5,7 @@ import { decideHealth } from "../../../agent/apply/decideHealth.ts";
 import type { Health } from "../../../agent/apply/decideHealth.ts";
 import type { CoreFailure } from "../../../agent/core/CoreApi.ts";
 import { coreFailure } from "../../../agent/core/readAnswer.ts";
-import type { CoreInfo } from "../../../lib/contract/AgentStatus.ts";
+import type { CoreInfo } from "../../../lib/contract/status/AgentStatus.ts";
 import { makeInfo } from "./makeInfo.ts";
 
 const testnet = { network: "testnet", passphrase: "Test SDF Network ; September 2015" };

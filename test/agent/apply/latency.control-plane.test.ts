@@ -5,7 +5,7 @@ import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
 import { systemClock } from "../../../lib/runtime/Clock.ts";
 import { useControlPlane } from "../../control-plane/useControlPlane.ts";
 import { freePort } from "../../lab/stage/freePort.ts";
-import { eventually, patience } from "../../lib/runtime/eventually.ts";
+import { eventually, patience } from "../../lab/eventually.ts";
 import { summarize } from "../../../tools/bench/measure/summarize.ts";
 import { objects } from "../discover/objects.ts";
 import { ConnectingScene } from "./ConnectingScene.ts";

@@ -1,4 +1,4 @@
-import type { CoreInfo } from "../../../lib/contract/AgentStatus.ts";
+import type { CoreInfo } from "../../../lib/contract/status/AgentStatus.ts";
 
 /** The info of a healthy testnet Core, with `differing` as overrides. */
 export function makeInfo(differing: Partial<CoreInfo> = {}): CoreInfo {

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { type NextLookInput, planNextLook } from "../../../agent/apply/decideStep.ts";
-import type { PeerStatus } from "../../../lib/contract/AgentStatus.ts";
-import type { PeerState } from "../../../lib/contract/statusCodes.ts";
+import type { PeerStatus } from "../../../lib/contract/status/AgentStatus.ts";
+import type { PeerState } from "../../../lib/contract/status/statusCodes.ts";
 import { makeValidator } from "./makeValidator.ts";
 
 const nothing = { do: "nothing", dueIn: Infinity } as const;

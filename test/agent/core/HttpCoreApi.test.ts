@@ -7,8 +7,8 @@ import type { CoreFault } from "../../lab/fake-core/CoreModel.ts";
 import { FakeCore } from "../../lab/fake-core/FakeCore.ts";
 import type { FakeCoreOptions } from "../../lab/fake-core/FakeCore.ts";
 import { FakeNetwork } from "../../lab/fake-core/FakeNetwork.ts";
-import { eventually, patience } from "../../lib/runtime/eventually.ts";
-import { VirtualClock } from "../../lib/runtime/VirtualClock.ts";
+import { eventually, patience } from "../../lab/eventually.ts";
+import { VirtualClock } from "../../lab/VirtualClock.ts";
 import { RawServer } from "./RawServer.ts";
 
 const passphrase = "Test SDF Network ; September 2015";

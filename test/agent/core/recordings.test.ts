@@ -4,7 +4,7 @@ import type { CoreFailure, CoreResult } from "../../../agent/core/CoreApi.ts";
 import { type CoreAnswer, readConfigReload, readConnect } from "../../../agent/core/readAnswer.ts";
 import { readInfo } from "../../../agent/core/readInfo.ts";
 import { readPeers } from "../../../agent/core/readPeers.ts";
-import { isAtRisk } from "../../../lib/contract/Quorum.ts";
+import { isAtRisk } from "../../../lib/contract/status/Quorum.ts";
 import { type Exchange, readRecording } from "../../lab/fake-core/Recording.ts";
 
 const versions = ["19.0.1", "27.1.0"] as const;

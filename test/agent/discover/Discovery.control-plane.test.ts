@@ -6,7 +6,7 @@ import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
 import { systemClock } from "../../../lib/runtime/Clock.ts";
 import { installStellarNode } from "../../control-plane/startControlPlane.ts";
 import { useControlPlane } from "../../control-plane/useControlPlane.ts";
-import { eventually, patience } from "../../lib/runtime/eventually.ts";
+import { eventually, patience } from "../../lab/eventually.ts";
 import { objects } from "./objects.ts";
 import { RunningDiscovery } from "./RunningDiscovery.ts";
 

@@ -2,10 +2,10 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import type { TestContext } from "node:test";
 import type { SourceSettings } from "../../../agent/discover/Sources.ts";
-import type { NamespacesStatus } from "../../../lib/contract/AgentStatus.ts";
+import type { NamespacesStatus } from "../../../lib/contract/status/AgentStatus.ts";
 import { ApiError } from "../../../lib/kube/ApiError.ts";
 import { TroubledApi } from "../../lab/TroubledApi.ts";
-import { VirtualClock } from "../../lib/runtime/VirtualClock.ts";
+import { VirtualClock } from "../../lab/VirtualClock.ts";
 import { objects } from "./objects.ts";
 import { RunningDiscovery } from "./RunningDiscovery.ts";
 

@@ -5,7 +5,7 @@ import * as fc from "fast-check";
 import type { SourceSettings } from "../../../agent/discover/Sources.ts";
 import { ApiError } from "../../../lib/kube/ApiError.ts";
 import { TroubledApi } from "../../lab/TroubledApi.ts";
-import { VirtualClock } from "../../lib/runtime/VirtualClock.ts";
+import { VirtualClock } from "../../lab/VirtualClock.ts";
 import { makeDocument } from "../apply/makeDocument.ts";
 import { objects } from "./objects.ts";
 import { RunningDiscovery } from "./RunningDiscovery.ts";

@@ -3,7 +3,7 @@ import { describe, it, type TestContext } from "node:test";
 import { SteadyRefusal } from "../../../agent/discover/SteadyRefusal.ts";
 import { ApiError } from "../../../lib/kube/ApiError.ts";
 import type { KubeList, ListOptions } from "../../../lib/kube/KubeApi.ts";
-import { VirtualClock } from "../../lib/runtime/VirtualClock.ts";
+import { VirtualClock } from "../../lab/VirtualClock.ts";
 
 const minute = 60_000;
 const missing = refusal(404);

@@ -9,8 +9,8 @@ import { StandAsideError } from "../../../lib/kube/election/TenureEnd.ts";
 import type { ConfigMap } from "../../../lib/kube/KubeObject.ts";
 import { peersObjects } from "../../lab/peersObjects.ts";
 import { TroubledApi } from "../../lab/TroubledApi.ts";
-import { RecordedLog } from "../../lib/kube/election/RecordedLog.ts";
-import { VirtualClock } from "../../lib/runtime/VirtualClock.ts";
+import { RecordedLog } from "../../lab/RecordedLog.ts";
+import { VirtualClock } from "../../lab/VirtualClock.ts";
 import { makePeer } from "./makePeer.ts";
 import { makeStored } from "./makeStored.ts";
 

@@ -7,7 +7,7 @@ import type { ElectionTerm } from "../../../lib/kube/election/LeaderElector.ts";
 import { systemClock as clock } from "../../../lib/runtime/Clock.ts";
 import { systemRandom as random } from "../../../lib/runtime/Random.ts";
 import { Candidate } from "../../lib/kube/election/Candidate.ts";
-import { RecordedLog } from "../../lib/kube/election/RecordedLog.ts";
+import { RecordedLog } from "../../lab/RecordedLog.ts";
 
 export interface PublishingCandidateOptions {
   readonly connection: KubeConnection;

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { it } from "node:test";
-import validateStatus from "../../../lib/contract/agentStatus.schema.generated.js";
+import validateStatus from "../../../lib/contract/status/agentStatus.schema.generated.js";
 import { World } from "../../simulation/World.ts";
 
 interface Schema {
@@ -20,7 +20,7 @@ function findUnknown(value: unknown, { items, properties }: Schema, path = ""): 
 }
 
 it("an agent's answer to /status fits its schema, from the start until all validators are connected", async () => {
-  const schema = JSON.parse(await readFile("lib/contract/agentStatus.schema.json", "utf8")) as Schema;
+  const schema = JSON.parse(await readFile("lib/contract/status/agentStatus.schema.json", "utf8")) as Schema;
   const world = new World(1);
   await world.open();
   const seen = new Set<string>();

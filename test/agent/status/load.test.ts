@@ -14,7 +14,7 @@ import { freePort } from "../../lab/stage/freePort.ts";
 import { ManagedProcess } from "../../lab/stage/ManagedProcess.ts";
 import { MemoryGroup, peakMemory } from "../../lab/stage/MemoryGroup.ts";
 import { readLimits } from "../../lab/stage/readLimits.ts";
-import { eventually } from "../../lib/runtime/eventually.ts";
+import { eventually } from "../../lab/eventually.ts";
 
 const program = fileURLToPath(new URL("../../../dist/agent.js", import.meta.url));
 

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { after, before, describe, it } from "node:test";
 import { systemClock } from "../../../lib/runtime/Clock.ts";
 import { useControlPlane } from "../../control-plane/useControlPlane.ts";
-import { eventually } from "../../lib/runtime/eventually.ts";
+import { eventually } from "../../lab/eventually.ts";
 import type { Tally } from "./Attacker.ts";
 import { AttackScene } from "./AttackScene.ts";
 

@@ -1,5 +1,5 @@
 import type { Registry } from "prom-client";
-import { VirtualClock } from "../../lib/runtime/VirtualClock.ts";
+import { VirtualClock } from "../../lab/VirtualClock.ts";
 import { evaluate } from "../promql/evaluate.ts";
 import { Scrapes } from "../promql/Scrapes.ts";
 

@@ -4,7 +4,7 @@ import type { Check } from "../../../cli/check/preChecks.ts";
 import { runCommandLine } from "../../../cli/runCommandLine.ts";
 import { labels } from "../../../lib/contract/names.ts";
 import { useControlPlane } from "../../control-plane/useControlPlane.ts";
-import { eventually, patience } from "../../lib/runtime/eventually.ts";
+import { eventually, patience } from "../../lab/eventually.ts";
 import { RecordedTerminal } from "../RecordedTerminal.ts";
 
 const control = await useControlPlane(import.meta.url, { alone: true });

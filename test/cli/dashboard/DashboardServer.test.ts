@@ -5,7 +5,7 @@ import { text } from "node:stream/consumers";
 import { after, before, describe, test } from "node:test";
 import { DashboardServer } from "../../../cli/dashboard/DashboardServer.ts";
 import { planFleet } from "../../../cli/report/planFleet.ts";
-import { eventually, patience } from "../../lib/runtime/eventually.ts";
+import { eventually, patience } from "../../lab/eventually.ts";
 import { fleetObservation } from "../report/fleetObservation.ts";
 import { StagedFleets } from "./StagedFleets.ts";
 

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { FleetWatch } from "../../../cli/dashboard/FleetWatch.ts";
 import { planFleet } from "../../../cli/report/planFleet.ts";
 import { ApiError } from "../../../lib/kube/ApiError.ts";
-import { VirtualClock } from "../../lib/runtime/VirtualClock.ts";
+import { VirtualClock } from "../../lab/VirtualClock.ts";
 import { statusObservation } from "../status/statusObservation.ts";
 
 test("a fleet is looked at every 5 s while a browser is connected, through an outage", async () => {

@@ -9,7 +9,7 @@ import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
 import { systemClock } from "../../../lib/runtime/Clock.ts";
 import { MemoryApi } from "../../lab/memory-api/MemoryApi.ts";
 import { MemoryApiServer } from "../../lab/memory-api/MemoryApiServer.ts";
-import { eventually, patience } from "../../lib/runtime/eventually.ts";
+import { eventually, patience } from "../../lab/eventually.ts";
 import { RecordedTerminal } from "../RecordedTerminal.ts";
 import { namespaceObject, peersConfigMap } from "../status/statusObservation.ts";
 

@@ -9,7 +9,7 @@ import type { Fleet, Story } from "../../../cli/page/Fleet.ts";
 import { planFleet } from "../../../cli/report/planFleet.ts";
 import { renderPage } from "../../../cli/report/renderPage.ts";
 import { bundlePage } from "../../../tools/scripts/build/bundlePage.ts";
-import { eventually, patience } from "../../lib/runtime/eventually.ts";
+import { eventually, patience } from "../../lab/eventually.ts";
 import { fleetObservation } from "../report/fleetObservation.ts";
 import { statusObservation } from "../status/statusObservation.ts";
 import { Chromium, findChromium } from "./Chromium.ts";

@@ -7,7 +7,7 @@ import type { Status } from "../../../cli/status/Status.ts";
 import { ApiError } from "../../../lib/kube/ApiError.ts";
 import { type Lease, heldLease } from "../../../lib/kube/election/Lease.ts";
 import { MemoryApi } from "../../lab/memory-api/MemoryApi.ts";
-import { VirtualClock } from "../../lib/runtime/VirtualClock.ts";
+import { VirtualClock } from "../../lab/VirtualClock.ts";
 import { namespaceObject } from "./statusObservation.ts";
 
 const { signal } = new AbortController();

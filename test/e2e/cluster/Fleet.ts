@@ -1,6 +1,6 @@
 import { compareRevisions, parseRevision } from "../../../lib/contract/revision.ts";
 import { systemClock } from "../../../lib/runtime/Clock.ts";
-import { eventually } from "../../lib/runtime/eventually.ts";
+import { eventually } from "../../lab/eventually.ts";
 import type { Cluster, ContainerStatus, Pod } from "./Cluster.ts";
 import { clusterNames } from "./clusterSettings.ts";
 import type { ValidatorCore } from "./ValidatorCore.ts";

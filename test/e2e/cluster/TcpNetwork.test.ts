@@ -5,7 +5,7 @@ import { afterEach, describe, it } from "node:test";
 import { systemClock } from "../../../lib/runtime/Clock.ts";
 import { freePort } from "../../lab/stage/freePort.ts";
 import { FakeCore } from "../../lab/fake-core/FakeCore.ts";
-import { eventually, patience } from "../../lib/runtime/eventually.ts";
+import { eventually, patience } from "../../lab/eventually.ts";
 import { TcpNetwork } from "./TcpNetwork.ts";
 
 interface Peers {

@@ -1,5 +1,5 @@
 import { fileURLToPath } from "node:url";
-import { eventually } from "../../lib/runtime/eventually.ts";
+import { eventually } from "../../lab/eventually.ts";
 import type { Cluster } from "./Cluster.ts";
 import { clusterNames } from "./clusterSettings.ts";
 import { validatorPodSpec } from "./validatorObjects.ts";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { eventually } from "../../lib/runtime/eventually.ts";
+import { eventually } from "../../lab/eventually.ts";
 import { clusterNames } from "./clusterSettings.ts";
 import { playIsolation } from "./playIsolation.ts";
 import type { Run } from "./Run.ts";

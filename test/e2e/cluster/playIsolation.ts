@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { systemClock } from "../../../lib/runtime/Clock.ts";
-import { eventually } from "../../lib/runtime/eventually.ts";
+import { eventually } from "../../lab/eventually.ts";
 import type { AgentStatus } from "./Cluster.ts";
 import { clusterNames } from "./clusterSettings.ts";
 import { describeRest, readContainerUse } from "./containerUse.ts";

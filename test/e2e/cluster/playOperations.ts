@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import { eventually } from "../../lib/runtime/eventually.ts";
+import { eventually } from "../../lab/eventually.ts";
 import { clusterNames } from "./clusterSettings.ts";
 import { installChart } from "./installChart.ts";
 import type { Run } from "./Run.ts";

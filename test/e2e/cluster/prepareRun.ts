@@ -3,7 +3,7 @@ import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
 import { parse } from "yaml";
 import { labels } from "../../../lib/contract/names.ts";
-import { eventually } from "../../lib/runtime/eventually.ts";
+import { eventually } from "../../lab/eventually.ts";
 import type { Cluster } from "./Cluster.ts";
 import { clusterNames, type ClusterSettings } from "./clusterSettings.ts";
 import { runCommand } from "../../lab/runCommand.ts";

@@ -7,7 +7,7 @@ import type { RunningControlPlane } from "../../control-plane/startControlPlane.
 import { LinkedStage, type LinkedStageOptions } from "../../lab/stage/LinkedStage.ts";
 import { RealPlane } from "../../lab/stage/planes.ts";
 import { TcpProxy } from "../../lab/stage/TcpProxy.ts";
-import { eventually, patience } from "../../lib/runtime/eventually.ts";
+import { eventually, patience } from "../../lab/eventually.ts";
 import type { TcpCores } from "./TcpCores.ts";
 
 interface SiteOptions {

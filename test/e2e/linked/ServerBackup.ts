@@ -1,7 +1,7 @@
 import { cp, rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { StartedControlPlane } from "../../control-plane/startControlPlane.ts";
-import { eventually, patience } from "../../lib/runtime/eventually.ts";
+import { eventually, patience } from "../../lab/eventually.ts";
 
 const both = ["etcd", "kube-apiserver"];
 

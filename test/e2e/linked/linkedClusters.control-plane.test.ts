@@ -7,7 +7,7 @@ import { type StartedControlPlane, startControlPlane } from "../../control-plane
 import { useControlPlane } from "../../control-plane/useControlPlane.ts";
 import { applyLink } from "../../lab/applyLink.ts";
 import { areConnected } from "../../lab/stage/LinkedStage.ts";
-import { eventually, patience } from "../../lib/runtime/eventually.ts";
+import { eventually, patience } from "../../lab/eventually.ts";
 import { LinkedSite } from "./LinkedSite.ts";
 import { ServerBackup } from "./ServerBackup.ts";
 import { findOwnAddress, TcpCores } from "./TcpCores.ts";

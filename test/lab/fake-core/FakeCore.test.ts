@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { afterEach, describe, it } from "node:test";
-import { eventually, patience } from "../../lib/runtime/eventually.ts";
-import { VirtualClock } from "../../lib/runtime/VirtualClock.ts";
+import { eventually, patience } from "../eventually.ts";
+import { VirtualClock } from "../VirtualClock.ts";
 import type { CoreFault } from "./CoreModel.ts";
 import { FakeCore } from "./FakeCore.ts";
 import type { FakeCoreOptions } from "./FakeCore.ts";

@@ -7,7 +7,7 @@ import {
 } from "../../../agent/core/readAnswer.ts";
 import { readInfo, readQuorumSet } from "../../../agent/core/readInfo.ts";
 import { readPeers } from "../../../agent/core/readPeers.ts";
-import type { CoreInfo } from "../../../lib/contract/AgentStatus.ts";
+import type { CoreInfo } from "../../../lib/contract/status/AgentStatus.ts";
 import type { CoreModel, RecordedRequest } from "./CoreModel.ts";
 import { quorumSetOf } from "./renderAnswers.ts";
 

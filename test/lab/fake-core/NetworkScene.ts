@@ -1,4 +1,4 @@
-import { VirtualClock } from "../../lib/runtime/VirtualClock.ts";
+import { VirtualClock } from "../VirtualClock.ts";
 import { CoreModel, type CoreModelOptions } from "./CoreModel.ts";
 import { FakeNetwork, type FakeNetworkOptions } from "./FakeNetwork.ts";
 

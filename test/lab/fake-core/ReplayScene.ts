@@ -1,4 +1,4 @@
-import { VirtualClock } from "../../lib/runtime/VirtualClock.ts";
+import { VirtualClock } from "../VirtualClock.ts";
 import { CoreDatabase } from "./CoreDatabase.ts";
 import type { CoreVersion } from "./CoreVersion.ts";
 import { FakeCore, type FakeCoreOptions } from "./FakeCore.ts";

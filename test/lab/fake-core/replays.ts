@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { eventually, patience } from "../../lib/runtime/eventually.ts";
+import { eventually, patience } from "../eventually.ts";
 import type { FakeCore } from "./FakeCore.ts";
 import { type Exchange, type RawAnswer, type Recording, sendRaw } from "./Recording.ts";
 import type { RecordedInfo, ReplayScene } from "./ReplayScene.ts";

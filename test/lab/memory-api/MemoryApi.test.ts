@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { ApiError } from "../../../lib/kube/ApiError.ts";
 import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
-import { VirtualClock } from "../../lib/runtime/VirtualClock.ts";
+import { VirtualClock } from "../VirtualClock.ts";
 import { systemClock } from "../../../lib/runtime/Clock.ts";
 import { kubeApiConformance } from "../../lib/kube/kubeApiConformance.ts";
 import { MemoryApi } from "./MemoryApi.ts";

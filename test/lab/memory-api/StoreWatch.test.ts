@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { WatchEvent, WatchOptions } from "../../../lib/kube/KubeApi.ts";
 import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
-import { VirtualClock } from "../../lib/runtime/VirtualClock.ts";
+import { VirtualClock } from "../VirtualClock.ts";
 import { MemoryApi } from "./MemoryApi.ts";
 import { eachCall } from "../eachCall.ts";
 

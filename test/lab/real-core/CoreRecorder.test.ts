@@ -3,7 +3,7 @@ import { after, before, describe, it } from "node:test";
 import { systemClock } from "../../../lib/runtime/Clock.ts";
 import { FakeCore } from "../fake-core/FakeCore.ts";
 import { FakeNetwork } from "../fake-core/FakeNetwork.ts";
-import { eventually, patience } from "../../lib/runtime/eventually.ts";
+import { eventually, patience } from "../eventually.ts";
 import { freePort } from "../stage/freePort.ts";
 import { CoreRecorder } from "./CoreRecorder.ts";
 

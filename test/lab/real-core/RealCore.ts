@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { glob, mkdir, open, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
-import { eventually } from "../../lib/runtime/eventually.ts";
+import { eventually } from "../eventually.ts";
 import { runCommand } from "../runCommand.ts";
 import type { StageCore } from "../stage/StageCore.ts";
 import { coreConfiguration, type CoreConfiguration } from "./coreConfiguration.ts";

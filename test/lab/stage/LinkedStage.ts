@@ -1,5 +1,5 @@
 import { annotations } from "../../../lib/contract/names.ts";
-import type { LinkStatus } from "../../../lib/contract/LinkStatus.ts";
+import type { LinkStatus } from "../../../lib/contract/status/LinkStatus.ts";
 import type { Peer } from "../../../lib/contract/Peer.ts";
 import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
 import { runCommandLine } from "../../../cli/runCommandLine.ts";

@@ -4,7 +4,7 @@ import { labels, names } from "../../../lib/contract/names.ts";
 import { ApiError } from "../../../lib/kube/ApiError.ts";
 import type { KubeApi } from "../../../lib/kube/KubeApi.ts";
 import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
-import { eventually, patience } from "../../lib/runtime/eventually.ts";
+import { eventually, patience } from "../eventually.ts";
 import { peersObjects } from "../peersObjects.ts";
 import { Balancer } from "./Balancer.ts";
 import { freePort } from "./freePort.ts";

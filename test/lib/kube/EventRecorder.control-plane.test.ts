@@ -5,8 +5,8 @@ import { HttpKubeApi } from "../../../lib/kube/http/HttpKubeApi.ts";
 import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
 import { systemClock } from "../../../lib/runtime/Clock.ts";
 import { useControlPlane } from "../../control-plane/useControlPlane.ts";
-import { eventually, patience } from "../runtime/eventually.ts";
-import { RecordedLog } from "./election/RecordedLog.ts";
+import { eventually, patience } from "../../lab/eventually.ts";
+import { RecordedLog } from "../../lab/RecordedLog.ts";
 
 const control = await useControlPlane(import.meta.url);
 

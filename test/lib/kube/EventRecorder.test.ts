@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { EventRecorder, type EventNote } from "../../../lib/kube/EventRecorder.ts";
 import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
-import { VirtualClock } from "../runtime/VirtualClock.ts";
-import { RecordedLog } from "./election/RecordedLog.ts";
+import { VirtualClock } from "../../lab/VirtualClock.ts";
+import { RecordedLog } from "../../lab/RecordedLog.ts";
 
 const note = (text: string, namespace = "default"): EventNote => ({
   regarding: { apiVersion: "v1", kind: "Pod", namespace, name: "v0" },

@@ -7,8 +7,8 @@ import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
 import { type Clock, systemClock } from "../../../lib/runtime/Clock.ts";
 import { useControlPlane } from "../../control-plane/useControlPlane.ts";
 import { TcpProxy } from "../../lab/stage/TcpProxy.ts";
-import { eventually, patience } from "../runtime/eventually.ts";
-import { VirtualClock } from "../runtime/VirtualClock.ts";
+import { eventually, patience } from "../../lab/eventually.ts";
+import { VirtualClock } from "../../lab/VirtualClock.ts";
 import { FaultyProxy } from "./http/FaultyProxy.ts";
 
 const control = await useControlPlane(import.meta.url);

@@ -8,7 +8,7 @@ import { HttpKubeApi } from "../../../lib/kube/http/HttpKubeApi.ts";
 import type { KubeApi } from "../../../lib/kube/KubeApi.ts";
 import { systemClock as clock } from "../../../lib/runtime/Clock.ts";
 import { useControlPlane } from "../../control-plane/useControlPlane.ts";
-import { eventually, patience } from "../runtime/eventually.ts";
+import { eventually, patience } from "../../lab/eventually.ts";
 import { Candidate } from "./election/Candidate.ts";
 import { quickTiming } from "./election/quickTiming.ts";
 import { FaultyProxy } from "./http/FaultyProxy.ts";

@@ -7,7 +7,7 @@ import type { Lease, LeaseSpec } from "../../../lib/kube/election/Lease.ts";
 import { Heartbeat } from "../../../lib/runtime/Heartbeat.ts";
 import { peersObjects } from "../../lab/peersObjects.ts";
 import { type RecordedCall, TroubledApi } from "../../lab/TroubledApi.ts";
-import { VirtualClock } from "../runtime/VirtualClock.ts";
+import { VirtualClock } from "../../lab/VirtualClock.ts";
 import { Candidate } from "./election/Candidate.ts";
 import type { CandidateOptions } from "./election/Candidate.ts";
 

@@ -5,7 +5,7 @@ import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
 import { Reflector } from "../../../lib/kube/reflector/Reflector.ts";
 import { systemClock } from "../../../lib/runtime/Clock.ts";
 import { useControlPlane } from "../../control-plane/useControlPlane.ts";
-import { eventually, patience } from "../runtime/eventually.ts";
+import { eventually, patience } from "../../lab/eventually.ts";
 import { FaultyProxy } from "./http/FaultyProxy.ts";
 import type { Fault } from "./http/FaultyProxy.ts";
 

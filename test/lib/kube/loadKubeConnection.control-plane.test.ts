@@ -7,7 +7,7 @@ import { ApiError } from "../../../lib/kube/ApiError.ts";
 import { HttpKubeApi } from "../../../lib/kube/http/HttpKubeApi.ts";
 import { loadKubeConnection } from "../../../lib/kube/loadKubeConnection.ts";
 import { useControlPlane } from "../../control-plane/useControlPlane.ts";
-import { VirtualClock } from "../runtime/VirtualClock.ts";
+import { VirtualClock } from "../../lab/VirtualClock.ts";
 import { FaultyProxy } from "./http/FaultyProxy.ts";
 
 const control = await useControlPlane(import.meta.url);

@@ -204,7 +204,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: "copies are made once and never brought up to date",
-    file: "webhook/provision/plan/planCopies.ts",
+    file: "webhook/provision/plan/list/planCopies.ts",
     find: "else if (original && !isCurrent && !isPremature(copy, original, observed))",
     replace: "else if (original && !copy.digest)",
   },

@@ -3,11 +3,11 @@ import { describe, it } from "node:test";
 import { labels } from "../../../lib/contract/names.ts";
 import type { EventNote } from "../../../lib/kube/EventRecorder.ts";
 import { AdmissionEvents } from "../../../webhook/admission/AdmissionEvents.ts";
-import { RecordedLog } from "../../lib/kube/election/RecordedLog.ts";
+import { RecordedLog } from "../../lab/RecordedLog.ts";
 import { MemoryApi } from "../../lab/memory-api/MemoryApi.ts";
 import { openNamespace } from "../../lab/memory-api/openNamespace.ts";
 import { SeededRandom } from "../../simulation/SeededRandom.ts";
-import { VirtualClock } from "../../lib/runtime/VirtualClock.ts";
+import { VirtualClock } from "../../lab/VirtualClock.ts";
 
 class Scene {
   readonly clock = new VirtualClock();

@@ -11,7 +11,7 @@ import type { AdmissionLimits } from "../../../webhook/admission/admissionLimits
 import { admissionLimits } from "../../../webhook/admission/admissionLimits.ts";
 import { AdmissionServer } from "../../../webhook/admission/AdmissionServer.ts";
 import type { InjectionContext } from "../../../webhook/inject/InjectionDecision.ts";
-import { eventually } from "../../lib/runtime/eventually.ts";
+import { eventually } from "../../lab/eventually.ts";
 import { injectionContext } from "../inject/injectionContext.ts";
 import { selfSigned } from "./selfSigned.ts";
 

@@ -10,7 +10,7 @@ import { MemoryGroup, peakMemory } from "../../lab/stage/MemoryGroup.ts";
 import { MemoryPlane } from "../../lab/stage/planes.ts";
 import { readLimits } from "../../lab/stage/readLimits.ts";
 import { WebhookReplica } from "../../lab/stage/WebhookReplica.ts";
-import { eventually } from "../../lib/runtime/eventually.ts";
+import { eventually } from "../../lab/eventually.ts";
 import { admissionReview } from "./admissionReview.ts";
 import { attackBodies } from "./attackBodies.ts";
 import { Upload } from "./Upload.ts";

@@ -6,7 +6,7 @@ import { versionKey } from "../../../webhook/policy/injectionPolicy.ts";
 import { policySettings } from "../../../webhook/policy/policySettings.ts";
 import { callServer, type ServerAnswer } from "../../control-plane/callServer.ts";
 import type { ControlPlane } from "../../control-plane/useControlPlane.ts";
-import { eventually, patience } from "../../lib/runtime/eventually.ts";
+import { eventually, patience } from "../../lab/eventually.ts";
 import { renderChart } from "../../charts/renderChart.ts";
 
 /** The server's response to creating a pod. */

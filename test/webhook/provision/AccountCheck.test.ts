@@ -4,8 +4,8 @@ import { ApiError } from "../../../lib/kube/ApiError.ts";
 import type { EventNote } from "../../../lib/kube/EventRecorder.ts";
 import type { KubeApi } from "../../../lib/kube/KubeApi.ts";
 import { AccountCheck, planAccountChecks } from "../../../webhook/provision/AccountCheck.ts";
-import { RecordedLog } from "../../lib/kube/election/RecordedLog.ts";
-import { VirtualClock } from "../../lib/runtime/VirtualClock.ts";
+import { RecordedLog } from "../../lab/RecordedLog.ts";
+import { VirtualClock } from "../../lab/VirtualClock.ts";
 import { makePod } from "./makePod.ts";
 
 const a = { namespace: "one", name: "validator" };

@@ -5,8 +5,8 @@ import { Notifier } from "../../../lib/runtime/Notifier.ts";
 import { parseInjectionSettings } from "../../../webhook/inject/injectionSettings.ts";
 import { ParameterLimits } from "../../../webhook/provision/ParameterLimits.ts";
 import { TroubledApi } from "../../lab/TroubledApi.ts";
-import { RecordedLog } from "../../lib/kube/election/RecordedLog.ts";
-import { VirtualClock } from "../../lib/runtime/VirtualClock.ts";
+import { RecordedLog } from "../../lab/RecordedLog.ts";
+import { VirtualClock } from "../../lab/VirtualClock.ts";
 import { readLimitRange } from "../../../webhook/inject/resources/LimitRange.ts";
 
 const minute = 60_000;

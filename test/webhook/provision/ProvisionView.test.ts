@@ -6,7 +6,7 @@ import { ListMemory } from "../../../webhook/provision/ListMemory.ts";
 import { ProvisionView, type ProvisionViewOptions } from "../../../webhook/provision/ProvisionView.ts";
 import { TroubledApi } from "../../lab/TroubledApi.ts";
 import { MemoryApi } from "../../lab/memory-api/MemoryApi.ts";
-import { VirtualClock } from "../../lib/runtime/VirtualClock.ts";
+import { VirtualClock } from "../../lab/VirtualClock.ts";
 import { provisionSettings } from "./emptyCluster.ts";
 
 const settings = { ...provisionSettings, apiPorts: [6443] };

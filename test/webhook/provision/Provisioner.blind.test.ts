@@ -4,7 +4,7 @@ import { labels } from "../../../lib/contract/names.ts";
 import { ApiError } from "../../../lib/kube/ApiError.ts";
 import type { KubeObject, RoleBinding } from "../../../lib/kube/KubeObject.ts";
 import { TroubledApi } from "../../lab/TroubledApi.ts";
-import { VirtualClock } from "../../lib/runtime/VirtualClock.ts";
+import { VirtualClock } from "../../lab/VirtualClock.ts";
 import { makePod } from "./makePod.ts";
 import { RunningProvisioner } from "./RunningProvisioner.ts";
 

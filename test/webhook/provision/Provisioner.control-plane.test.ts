@@ -8,7 +8,7 @@ import type { ConfigMap, KubeObject, RoleBinding, Service } from "../../../lib/k
 import { systemClock } from "../../../lib/runtime/Clock.ts";
 import { ProvisionWriter } from "../../../webhook/provision/write/ProvisionWriter.ts";
 import { useControlPlane } from "../../control-plane/useControlPlane.ts";
-import { eventually, patience } from "../../lib/runtime/eventually.ts";
+import { eventually, patience } from "../../lab/eventually.ts";
 import { RunningProvisioner } from "./RunningProvisioner.ts";
 
 const control = await useControlPlane(import.meta.url);

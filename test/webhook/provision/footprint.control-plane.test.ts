@@ -12,7 +12,7 @@ import { useControlPlane } from "../../control-plane/useControlPlane.ts";
 import { readWebhookImage } from "../../lab/stage/readLimits.ts";
 import { RealPlane } from "../../lab/stage/planes.ts";
 import { WebhookReplica } from "../../lab/stage/WebhookReplica.ts";
-import { eventually } from "../../lib/runtime/eventually.ts";
+import { eventually } from "../../lab/eventually.ts";
 
 const control = await useControlPlane(import.meta.url, { alone: true });
 const folder = (path: string): string => fileURLToPath(new URL(path, import.meta.url));

@@ -5,7 +5,7 @@ import { HttpKubeApi } from "../../../lib/kube/http/HttpKubeApi.ts";
 import type { ConfigMap, KubeObject } from "../../../lib/kube/KubeObject.ts";
 import { systemClock } from "../../../lib/runtime/Clock.ts";
 import { useControlPlane } from "../../control-plane/useControlPlane.ts";
-import { eventually, patience } from "../../lib/runtime/eventually.ts";
+import { eventually, patience } from "../../lab/eventually.ts";
 import { RunningProvisioner } from "./RunningProvisioner.ts";
 
 const control = await useControlPlane(import.meta.url);

@@ -7,8 +7,8 @@ import type { KubeApi, WriteOptions } from "../../../lib/kube/KubeApi.ts";
 import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
 import { systemRandom } from "../../../lib/runtime/Random.ts";
 import { MemoryApi } from "../../lab/memory-api/MemoryApi.ts";
-import { RecordedLog } from "../../lib/kube/election/RecordedLog.ts";
-import { VirtualClock } from "../../lib/runtime/VirtualClock.ts";
+import { RecordedLog } from "../../lab/RecordedLog.ts";
+import { VirtualClock } from "../../lab/VirtualClock.ts";
 import { makePod, type PodTraits } from "../provision/makePod.ts";
 import { RunningProvisioner } from "../provision/RunningProvisioner.ts";
 

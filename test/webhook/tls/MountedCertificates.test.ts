@@ -10,8 +10,8 @@ import {
   type MountedPair,
   readMountedLeaf,
 } from "../../../webhook/tls/MountedCertificates.ts";
-import { RecordedLog } from "../../lib/kube/election/RecordedLog.ts";
-import { eventually } from "../../lib/runtime/eventually.ts";
+import { RecordedLog } from "../../lab/RecordedLog.ts";
+import { eventually } from "../../lab/eventually.ts";
 import { handshake } from "./handshake.ts";
 
 const now = Date.now();

@@ -6,7 +6,7 @@ import { systemClock } from "../../../lib/runtime/Clock.ts";
 import { authoritySecret } from "../../../webhook/tls/authoritySecret.ts";
 import { issueAuthority } from "../../../webhook/tls/CertificateAuthority.ts";
 import { useControlPlane } from "../../control-plane/useControlPlane.ts";
-import { eventually, patience } from "../../lib/runtime/eventually.ts";
+import { eventually, patience } from "../../lab/eventually.ts";
 import { handshake } from "./handshake.ts";
 import { Replica } from "./Replica.ts";
 

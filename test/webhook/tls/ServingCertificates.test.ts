@@ -7,8 +7,8 @@ import { authoritySecret, readAuthority } from "../../../webhook/tls/authoritySe
 import { readCaBundles } from "../../../webhook/tls/CaBundles.ts";
 import { type CertificateAuthority, issueAuthority } from "../../../webhook/tls/CertificateAuthority.ts";
 import { TroubledApi } from "../../lab/TroubledApi.ts";
-import { eventually, patience } from "../../lib/runtime/eventually.ts";
-import { VirtualClock } from "../../lib/runtime/VirtualClock.ts";
+import { eventually, patience } from "../../lab/eventually.ts";
+import { VirtualClock } from "../../lab/VirtualClock.ts";
 import { Replica } from "./Replica.ts";
 
 const day = 86_400_000;

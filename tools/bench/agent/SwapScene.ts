@@ -9,7 +9,7 @@ import { MountedConfigMap } from "../../../test/lab/stage/MountedConfigMap.ts";
 import { CoreModel } from "../../../test/lab/fake-core/CoreModel.ts";
 import { FakeCore } from "../../../test/lab/fake-core/FakeCore.ts";
 import { FakeNetwork } from "../../../test/lab/fake-core/FakeNetwork.ts";
-import { eventually } from "../../../test/lib/runtime/eventually.ts";
+import { eventually } from "../../../test/lab/eventually.ts";
 
 /** A mounted list that can grow, with a fake Core for the agent and a plain HTTP endpoint for the reloader. */
 export class SwapScene {

@@ -1,5 +1,5 @@
 import type { LogFields } from "../../../lib/runtime/Log.ts";
-import { RecordedLog } from "../../../test/lib/kube/election/RecordedLog.ts";
+import { RecordedLog } from "../../../test/lab/RecordedLog.ts";
 
 /** What an agent of tools/bench/agents says. */
 export interface AgentWord {

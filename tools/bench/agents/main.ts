@@ -9,8 +9,8 @@ import { keptFields } from "../../../agent/keptFields.ts";
 import { HttpKubeApi } from "../../../lib/kube/http/HttpKubeApi.ts";
 import { loadKubeConnection } from "../../../lib/kube/loadKubeConnection.ts";
 import { systemClock as clock } from "../../../lib/runtime/Clock.ts";
-import { RunningAgent } from "../../../test/agent/server/RunningAgent.ts";
-import { eventually } from "../../../test/lib/runtime/eventually.ts";
+import { RunningAgent } from "../../../test/lab/fleet/RunningAgent.ts";
+import { eventually } from "../../../test/lab/eventually.ts";
 import { ToldLog } from "./ToldLog.ts";
 
 const { values } = parseArgs({

@@ -7,7 +7,7 @@ import { systemRandom as random } from "../../../lib/runtime/Random.ts";
 import { makeInfo } from "../../../test/agent/apply/makeInfo.ts";
 import { makeValidator } from "../../../test/agent/apply/makeValidator.ts";
 import { RecordedApplyMetrics } from "../../../test/agent/apply/RecordedApplyMetrics.ts";
-import { RecordedLog } from "../../../test/lib/kube/election/RecordedLog.ts";
+import { RecordedLog } from "../../../test/lab/RecordedLog.ts";
 
 /** Returns the check that an agent runs every 30 s in steady state, with its Core connected to all validators. */
 export function openLook(validators: number): () => Promise<unknown> {

@@ -6,15 +6,15 @@ import { join } from "node:path";
 import { setTimeout as pass } from "node:timers/promises";
 import { knownPassphrases } from "../../../lib/contract/networks.ts";
 import { systemClock as clock } from "../../../lib/runtime/Clock.ts";
-import { RunningAgent } from "../../../test/agent/server/RunningAgent.ts";
-import { ValidatorFleet } from "../../../test/agent/server/ValidatorFleet.ts";
+import { RunningAgent } from "../../../test/lab/fleet/RunningAgent.ts";
+import { ValidatorFleet } from "../../../test/lab/fleet/ValidatorFleet.ts";
 import { podObject } from "../../../test/cli/status/statusObservation.ts";
 import { FakeCore } from "../../../test/lab/fake-core/FakeCore.ts";
 import { FakeNetwork } from "../../../test/lab/fake-core/FakeNetwork.ts";
 import { MemoryApi } from "../../../test/lab/memory-api/MemoryApi.ts";
 import { MemoryApiServer } from "../../../test/lab/memory-api/MemoryApiServer.ts";
 import { openPeersObjects } from "../../../test/lab/memory-api/openNamespace.ts";
-import { eventually } from "../../../test/lib/runtime/eventually.ts";
+import { eventually } from "../../../test/lab/eventually.ts";
 import type { Figure } from "../Figure.ts";
 
 /** Validators, each with an agent. */

@@ -10,7 +10,7 @@ import { CoreModel } from "../../../test/lab/fake-core/CoreModel.ts";
 import { FakeCore } from "../../../test/lab/fake-core/FakeCore.ts";
 import { FakeNetwork } from "../../../test/lab/fake-core/FakeNetwork.ts";
 import { peersObjects } from "../../../test/lab/peersObjects.ts";
-import { eventually } from "../../../test/lib/runtime/eventually.ts";
+import { eventually } from "../../../test/lab/eventually.ts";
 import { Program } from "../measure/Program.ts";
 import type { BenchServer } from "../server/openServer.ts";
 

@@ -1,5 +1,5 @@
 import { setTimeout as pass } from "node:timers/promises";
-import { eventually } from "../../../test/lib/runtime/eventually.ts";
+import { eventually } from "../../../test/lab/eventually.ts";
 import type { Program } from "../measure/Program.ts";
 import type { Contender, Stand } from "./Contender.ts";
 

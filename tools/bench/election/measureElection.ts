@@ -1,5 +1,5 @@
 import { setTimeout as pass } from "node:timers/promises";
-import { AuditLog } from "../../../test/agent/server/AuditLog.ts";
+import { AuditLog } from "../../../test/lab/fleet/AuditLog.ts";
 import type { Figure } from "../Figure.ts";
 import { summarize } from "../measure/summarize.ts";
 import { openServer } from "../server/openServer.ts";

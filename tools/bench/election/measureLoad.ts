@@ -1,7 +1,7 @@
 import { setTimeout as pass } from "node:timers/promises";
-import type { AuditLog } from "../../../test/agent/server/AuditLog.ts";
-import { readServerMetrics } from "../../../test/agent/server/ServerMetrics.ts";
-import { eventually } from "../../../test/lib/runtime/eventually.ts";
+import type { AuditLog } from "../../../test/lab/fleet/AuditLog.ts";
+import { readServerMetrics } from "../../../test/lab/fleet/ServerMetrics.ts";
+import { eventually } from "../../../test/lab/eventually.ts";
 import type { BenchServer } from "../server/openServer.ts";
 import type { Contender } from "./Contender.ts";
 

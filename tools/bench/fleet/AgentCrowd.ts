@@ -1,4 +1,4 @@
-import { eventually } from "../../../test/lib/runtime/eventually.ts";
+import { eventually } from "../../../test/lab/eventually.ts";
 import type { AgentWord } from "../agents/ToldLog.ts";
 import { Program } from "../measure/Program.ts";
 

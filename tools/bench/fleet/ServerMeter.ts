@@ -1,5 +1,5 @@
-import { AuditLog } from "../../../test/agent/server/AuditLog.ts";
-import { readServerMetrics } from "../../../test/agent/server/ServerMetrics.ts";
+import { AuditLog } from "../../../test/lab/fleet/AuditLog.ts";
+import { readServerMetrics } from "../../../test/lab/fleet/ServerMetrics.ts";
 import { callServer } from "../../../test/control-plane/callServer.ts";
 import type { BenchServer } from "../server/openServer.ts";
 

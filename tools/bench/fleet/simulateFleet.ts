@@ -1,10 +1,10 @@
 import type { EventName } from "../../../lib/runtime/Log.ts";
 import { systemClock as clock } from "../../../lib/runtime/Clock.ts";
-import { RunningAgent } from "../../../test/agent/server/RunningAgent.ts";
-import { ValidatorFleet } from "../../../test/agent/server/ValidatorFleet.ts";
+import { RunningAgent } from "../../../test/lab/fleet/RunningAgent.ts";
+import { ValidatorFleet } from "../../../test/lab/fleet/ValidatorFleet.ts";
 import { MemoryApi } from "../../../test/lab/memory-api/MemoryApi.ts";
 import { openPeersObjects } from "../../../test/lab/memory-api/openNamespace.ts";
-import { eventually } from "../../../test/lib/runtime/eventually.ts";
+import { eventually } from "../../../test/lab/eventually.ts";
 
 export interface Simulated {
   /** Until the one agent had its picture. */

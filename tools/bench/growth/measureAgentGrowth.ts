@@ -5,7 +5,7 @@ import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
 import { makeValidator } from "../../../test/agent/apply/makeValidator.ts";
 import { freePort } from "../../../test/lab/stage/freePort.ts";
 import { peersObjects } from "../../../test/lab/peersObjects.ts";
-import { eventually } from "../../../test/lib/runtime/eventually.ts";
+import { eventually } from "../../../test/lab/eventually.ts";
 import { measureRest, type Rest } from "../agent/measureRest.ts";
 import { agentProgram } from "../agent/programs.ts";
 import { SwapScene } from "../agent/SwapScene.ts";

@@ -6,7 +6,7 @@ import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
 import { makeValidator } from "../../../test/agent/apply/makeValidator.ts";
 import { makeStored } from "../../../test/agent/publish/makeStored.ts";
 import type { Plane } from "../../../test/lab/stage/planes.ts";
-import { eventually } from "../../../test/lib/runtime/eventually.ts";
+import { eventually } from "../../../test/lab/eventually.ts";
 import { makeReview } from "../handler/openHandler.ts";
 import type { Memory } from "../measure/Program.ts";
 import { openWebhookPlane } from "../webhook/openWebhookPlane.ts";

@@ -9,7 +9,7 @@ import type { Pod } from "../../../test/lab/stage/Kubelet.ts";
 import { type Plane, RealPlane } from "../../../test/lab/stage/planes.ts";
 import { readWebhookImage } from "../../../test/lab/stage/readLimits.ts";
 import { prepareWebhook, WebhookReplica } from "../../../test/lab/stage/WebhookReplica.ts";
-import { eventually } from "../../../test/lib/runtime/eventually.ts";
+import { eventually } from "../../../test/lab/eventually.ts";
 import type { Figure } from "../Figure.ts";
 import { Program } from "../measure/Program.ts";
 import { summarize } from "../measure/summarize.ts";

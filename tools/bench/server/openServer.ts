@@ -3,7 +3,7 @@ import type { KubeApi } from "../../../lib/kube/KubeApi.ts";
 import { systemClock } from "../../../lib/runtime/Clock.ts";
 import { openPeersObjects } from "../../../test/lab/memory-api/openNamespace.ts";
 import { tokenConnection } from "../../../test/lab/tokenConnection.ts";
-import { ValidatorFleet } from "../../../test/agent/server/ValidatorFleet.ts";
+import { ValidatorFleet } from "../../../test/lab/fleet/ValidatorFleet.ts";
 import {
   type ControlPlaneOptions,
   type RunningControlPlane,

@@ -9,7 +9,7 @@ import {
   peerStates,
   waitingReasons,
   withholdReasons,
-} from "../../../lib/contract/statusCodes.ts";
+} from "../../../lib/contract/status/statusCodes.ts";
 import { exitCodes } from "../../../lib/runtime/exitCodes.ts";
 import { eventNames } from "../../../lib/runtime/Log.ts";
 import { reviewRefusals } from "../../../webhook/admission/admissionReview.ts";

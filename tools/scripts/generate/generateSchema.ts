@@ -1,5 +1,5 @@
 import { readFile } from "node:fs/promises";
-import { settingsByVariable } from "../../../lib/contract/readSettings.ts";
+import { settingsByVariable } from "../../../lib/contract/settings/readSettings.ts";
 import { webhookVariables } from "../../../webhook/webhookSettings.ts";
 import { formatted, type GeneratedFile } from "./GeneratedFile.ts";
 

@@ -1,5 +1,9 @@
-import { agentVariables } from "../../../lib/contract/agentVariables.ts";
-import { type Setting, settingsByVariable, type SettingsTable } from "../../../lib/contract/readSettings.ts";
+import { agentVariables } from "../../../lib/contract/settings/agentVariables.ts";
+import {
+  type Setting,
+  settingsByVariable,
+  type SettingsTable,
+} from "../../../lib/contract/settings/readSettings.ts";
 import { webhookVariables } from "../../../webhook/webhookSettings.ts";
 import { fillPage, type GeneratedFile } from "./GeneratedFile.ts";
 
@@ -32,7 +36,7 @@ export async function generateSettingsTables(): Promise<readonly GeneratedFile[]
   return fillPage("docs/guide.md", [
     {
       name: "agent",
-      source: "lib/contract/agentVariables.ts",
+      source: "lib/contract/settings/agentVariables.ts",
       text: table(agentVariables, { default: fallbackOf, meaning }),
     },
     {

@@ -1,4 +1,4 @@
-import type { LinkStatus } from "../../../lib/contract/LinkStatus.ts";
+import type { LinkStatus } from "../../../lib/contract/status/LinkStatus.ts";
 import { names } from "../../../lib/contract/names.ts";
 import type { Peer } from "../../../lib/contract/Peer.ts";
 import type { EventRecorder } from "../../../lib/kube/EventRecorder.ts";

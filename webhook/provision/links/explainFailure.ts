@@ -1,4 +1,4 @@
-import { type LinkProblem, linkProblems } from "../../../lib/contract/statusCodes.ts";
+import { type LinkProblem, linkProblems } from "../../../lib/contract/status/statusCodes.ts";
 import type { ApiError } from "../../../lib/kube/ApiError.ts";
 
 export interface LinkTrouble {

@@ -3,7 +3,7 @@ import { parsePeerDocument } from "../../../lib/contract/parsePeerDocument.ts";
 import type { Peer } from "../../../lib/contract/Peer.ts";
 import { readRecord } from "../../../lib/contract/readFields.ts";
 import type { ConfigMap } from "../../../lib/kube/KubeObject.ts";
-import { hashMatches } from "../plan/listIntegrity.ts";
+import { hashMatches } from "../plan/list/listIntegrity.ts";
 import { networkLabel } from "../plan/planMirrors.ts";
 import { type LinkTrouble, troubleOf } from "./explainFailure.ts";
 

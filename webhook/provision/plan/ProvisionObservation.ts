@@ -12,7 +12,7 @@ import type {
   Wire,
 } from "../../../lib/kube/KubeObject.ts";
 import { hasCompleted } from "../../inject/Pod.ts";
-import type { ListCopy } from "./ListCopy.ts";
+import type { ListCopy } from "./list/ListCopy.ts";
 
 export type Subject = Wire<RbacV1Subject>;
 

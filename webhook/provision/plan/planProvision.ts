@@ -1,9 +1,9 @@
 import { planBindings } from "./planBindings.ts";
-import { planCopies } from "./planCopies.ts";
-import { planLease } from "./planLease.ts";
+import { planCopies } from "./list/planCopies.ts";
+import { planLease } from "./list/planLease.ts";
 import { planMirrors } from "./planMirrors.ts";
 import { planNetworkPolicies } from "./planNetworkPolicies.ts";
-import { planOriginal } from "./planOriginal.ts";
+import { planOriginal } from "./list/planOriginal.ts";
 import { planServices } from "./planServices.ts";
 import type { ProvisionAction } from "./ProvisionAction.ts";
 import type { ProvisionObservation, ProvisionSettings } from "./ProvisionObservation.ts";

@@ -2,7 +2,7 @@ import { annotations, labels, names } from "../../../lib/contract/names.ts";
 import { ApiError } from "../../../lib/kube/ApiError.ts";
 import type { KubeApi, ObjectReference } from "../../../lib/kube/KubeApi.ts";
 import type { ConfigMap, EndpointSlice, KubeObject, RoleBinding } from "../../../lib/kube/KubeObject.ts";
-import { isUnwritten } from "../plan/listIntegrity.ts";
+import { isUnwritten } from "../plan/list/listIntegrity.ts";
 import { type ProvisionAction, type ProvisionOutcome, isOwn, planRelease } from "../plan/ProvisionAction.ts";
 
 /**

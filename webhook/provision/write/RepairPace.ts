@@ -1,6 +1,6 @@
 import { hash } from "node:crypto";
 import type { ConfigMap, RoleBinding } from "../../../lib/kube/KubeObject.ts";
-import { copiedAnnotations } from "../plan/listIntegrity.ts";
+import { copiedAnnotations } from "../plan/list/listIntegrity.ts";
 import { placeOf, type ProvisionAction } from "../plan/ProvisionAction.ts";
 
 /** A token bucket for each object: this many repairs at once, then one every `interval` milliseconds. */

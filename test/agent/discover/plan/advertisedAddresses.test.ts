@@ -6,7 +6,7 @@ import { readLoadBalancer } from "../../../../agent/discover/read/readLoadBalanc
 import { readStellarNode } from "../../../../agent/discover/read/readStellarNode.ts";
 import type { Picture } from "../../../../agent/Picture.ts";
 import { isNamed } from "../../../../lib/contract/Peer.ts";
-import { staticPeers } from "../../../../lib/contract/staticPeers.ts";
+import { staticPeers } from "../../../../lib/contract/settings/staticPeers.ts";
 import { objects } from "../objects.ts";
 import { picture } from "../picture.ts";
 

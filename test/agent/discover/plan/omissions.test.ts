@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { sampleOmissions } from "../../../../agent/discover/plan/omissions.ts";
-import type { Omission } from "../../../../lib/contract/AgentStatus.ts";
+import type { Omission } from "../../../../lib/contract/status/AgentStatus.ts";
 
 function omitted(namespace: string, count: number): readonly Omission[] {
   return Array.from({ length: count }, (_, index) => {

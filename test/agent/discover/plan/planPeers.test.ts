@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { isNamed, type Peer } from "../../../../lib/contract/Peer.ts";
 import { renderPeers } from "../../../../lib/contract/renderPeers.ts";
-import { staticPeers } from "../../../../lib/contract/staticPeers.ts";
+import { staticPeers } from "../../../../lib/contract/settings/staticPeers.ts";
 import { objects } from "../objects.ts";
 import { picture } from "../picture.ts";
 

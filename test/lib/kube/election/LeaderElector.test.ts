@@ -6,7 +6,7 @@ import { StandAsideError } from "../../../../lib/kube/election/TenureEnd.ts";
 import { Heartbeat } from "../../../../lib/runtime/Heartbeat.ts";
 import { peersObjects } from "../../../lab/peersObjects.ts";
 import { TroubledApi } from "../../../lab/TroubledApi.ts";
-import { VirtualClock } from "../../runtime/VirtualClock.ts";
+import { VirtualClock } from "../../../lab/VirtualClock.ts";
 import { Candidate } from "./Candidate.ts";
 import type { CandidateOptions } from "./Candidate.ts";
 

@@ -8,7 +8,7 @@ import { systemClock } from "../../../../lib/runtime/Clock.ts";
 import { MemoryApi } from "../../../lab/memory-api/MemoryApi.ts";
 import { MemoryApiServer } from "../../../lab/memory-api/MemoryApiServer.ts";
 import { openNamespace } from "../../../lab/memory-api/openNamespace.ts";
-import { eventually } from "../../runtime/eventually.ts";
+import { eventually } from "../../../lab/eventually.ts";
 
 interface StellarNode extends KubeObject {
   readonly spec?: Readonly<Record<string, unknown>>;

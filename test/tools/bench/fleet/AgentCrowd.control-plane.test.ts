@@ -3,10 +3,10 @@ import { it } from "node:test";
 import { AgentCrowd } from "../../../../tools/bench/fleet/AgentCrowd.ts";
 import { ServerMeter } from "../../../../tools/bench/fleet/ServerMeter.ts";
 import { openServer } from "../../../../tools/bench/server/openServer.ts";
-import { AuditLog } from "../../../agent/server/AuditLog.ts";
+import { AuditLog } from "../../../lab/fleet/AuditLog.ts";
 import { findBinaries } from "../../../control-plane/binaries.ts";
 import { useControlPlane } from "../../../control-plane/useControlPlane.ts";
-import { eventually } from "../../../lib/runtime/eventually.ts";
+import { eventually } from "../../../lab/eventually.ts";
 
 const control = await useControlPlane(import.meta.url);
 

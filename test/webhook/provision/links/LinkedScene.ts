@@ -1,5 +1,5 @@
 import { renderLink } from "../../../../cli/link/linkReader.ts";
-import type { LinkStatus } from "../../../../lib/contract/LinkStatus.ts";
+import type { LinkStatus } from "../../../../lib/contract/status/LinkStatus.ts";
 import type { Peer } from "../../../../lib/contract/Peer.ts";
 import type { ApiError } from "../../../../lib/kube/ApiError.ts";
 import type { Collection, KubeApi, WatchEvent, WatchOptions } from "../../../../lib/kube/KubeApi.ts";
@@ -9,7 +9,7 @@ import { makeStored } from "../../../agent/publish/makeStored.ts";
 import { applyLink } from "../../../lab/applyLink.ts";
 import { type ApiCall, InterceptedApi, type MakeCall } from "../../../lab/InterceptedApi.ts";
 import { MemoryApi } from "../../../lab/memory-api/MemoryApi.ts";
-import { VirtualClock } from "../../../lib/runtime/VirtualClock.ts";
+import { VirtualClock } from "../../../lab/VirtualClock.ts";
 import { RunningProvisioner } from "../RunningProvisioner.ts";
 
 const namespace = "stellar-system";

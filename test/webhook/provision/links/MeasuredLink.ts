@@ -10,7 +10,7 @@ import type { ControlPlane } from "../../../control-plane/useControlPlane.ts";
 import { applyLink } from "../../../lab/applyLink.ts";
 import { MemoryApi } from "../../../lab/memory-api/MemoryApi.ts";
 import { TcpProxy } from "../../../lab/stage/TcpProxy.ts";
-import { eventually, patience } from "../../../lib/runtime/eventually.ts";
+import { eventually, patience } from "../../../lab/eventually.ts";
 
 /** Follows the list on a real API server as another cluster's provisioner would, and counts the bytes received. */
 export class MeasuredLink {

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import type { ConfigMap, KubeObject, RoleBinding } from "../../../../lib/kube/KubeObject.ts";
 import { planBindings } from "../../../../webhook/provision/plan/planBindings.ts";
-import { planCopies } from "../../../../webhook/provision/plan/planCopies.ts";
+import { planCopies } from "../../../../webhook/provision/plan/list/planCopies.ts";
 import { planProvision } from "../../../../webhook/provision/plan/planProvision.ts";
 import { type ProvisionAction, isOwn } from "../../../../webhook/provision/plan/ProvisionAction.ts";
 import type { ProvisionObservation } from "../../../../webhook/provision/plan/ProvisionObservation.ts";

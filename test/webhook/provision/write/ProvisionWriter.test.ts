@@ -7,7 +7,7 @@ import type { ConfigMap, KubeObject, RoleBinding } from "../../../../lib/kube/Ku
 import { Predecessors, ProvisionWriter } from "../../../../webhook/provision/write/ProvisionWriter.ts";
 import { MemoryApi } from "../../../lab/memory-api/MemoryApi.ts";
 import type { ValidatedWrite } from "../../../lab/memory-api/ObjectWriter.ts";
-import { VirtualClock } from "../../../lib/runtime/VirtualClock.ts";
+import { VirtualClock } from "../../../lab/VirtualClock.ts";
 
 const { signal } = new AbortController();
 

@@ -7,7 +7,7 @@ import { makePeer } from "../../../agent/publish/makePeer.ts";
 import { makeStored } from "../../../agent/publish/makeStored.ts";
 import { MemoryApi } from "../../../lab/memory-api/MemoryApi.ts";
 import { peersObjects } from "../../../lab/peersObjects.ts";
-import { VirtualClock } from "../../../lib/runtime/VirtualClock.ts";
+import { VirtualClock } from "../../../lab/VirtualClock.ts";
 import { RunningProvisioner } from "../RunningProvisioner.ts";
 
 const call = { signal: new AbortController().signal };

@@ -1,6 +1,6 @@
-import { addressFault, isIpv4 } from "./ipv4.ts";
-import { knownPassphrases, publicNetwork } from "./networks.ts";
-import type { AnyPeer } from "./Peer.ts";
+import { addressFault, isIpv4 } from "../ipv4.ts";
+import { knownPassphrases, publicNetwork } from "../networks.ts";
+import type { AnyPeer } from "../Peer.ts";
 import type { Kind } from "./readSettings.ts";
 import { listOf, port } from "./settingKinds.ts";
 

@@ -4,7 +4,7 @@ import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
 import { systemClock } from "../../../lib/runtime/Clock.ts";
 import { InstalledChart } from "../../charts/InstalledChart.ts";
 import type { ControlPlane } from "../../control-plane/useControlPlane.ts";
-import { eventually } from "../../lib/runtime/eventually.ts";
+import { eventually } from "../eventually.ts";
 import { RunningAgent } from "./RunningAgent.ts";
 import { ValidatorFleet } from "./ValidatorFleet.ts";
 

@@ -1,7 +1,7 @@
-import { annotations, configMapKeys } from "../../../lib/contract/names.ts";
-import { parseRevision } from "../../../lib/contract/revision.ts";
-import type { Lease } from "../../../lib/kube/election/Lease.ts";
-import type { ConfigMap } from "../../../lib/kube/KubeObject.ts";
+import { annotations, configMapKeys } from "../../../../lib/contract/names.ts";
+import { parseRevision } from "../../../../lib/contract/revision.ts";
+import type { Lease } from "../../../../lib/kube/election/Lease.ts";
+import type { ConfigMap } from "../../../../lib/kube/KubeObject.ts";
 
 /**
  * Bounds of epochs. leaseTransitions is an int32, so an epoch near its maximum would lock out every leader.

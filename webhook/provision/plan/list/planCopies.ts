@@ -1,10 +1,10 @@
-import { configMapKeys } from "../../../lib/contract/names.ts";
-import { compareRevisions, parseRevision } from "../../../lib/contract/revision.ts";
-import type { ConfigMap } from "../../../lib/kube/KubeObject.ts";
+import { configMapKeys } from "../../../../lib/contract/names.ts";
+import { compareRevisions, parseRevision } from "../../../../lib/contract/revision.ts";
+import type { ConfigMap } from "../../../../lib/kube/KubeObject.ts";
 import { digestOf, type ListCopy, reduceCopy } from "./ListCopy.ts";
 import { copiedAnnotations, hashMatches, withoutRestarts } from "./listIntegrity.ts";
-import { type ProvisionAction, ownLabels } from "./ProvisionAction.ts";
-import type { ProvisionObservation, ProvisionSettings } from "./ProvisionObservation.ts";
+import { type ProvisionAction, ownLabels } from "../ProvisionAction.ts";
+import type { ProvisionObservation, ProvisionSettings } from "../ProvisionObservation.ts";
 
 export type CopyObstacle = "outdated" | "edited";
 

@@ -1,4 +1,4 @@
-import type { Log, LogFields } from "../../../../lib/runtime/Log.ts";
+import type { Log, LogFields } from "../../lib/runtime/Log.ts";
 
 export interface RecordedLine extends LogFields {
   readonly level: "debug" | "info" | "warn" | "error";

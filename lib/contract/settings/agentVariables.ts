@@ -1,6 +1,6 @@
 import { isIP } from "node:net";
 import { isAbsolute } from "node:path";
-import { names } from "./names.ts";
+import { names } from "../names.ts";
 import { type Kind, setting } from "./readSettings.ts";
 import {
   choice,

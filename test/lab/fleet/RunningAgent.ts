@@ -3,11 +3,11 @@ import { parseAgentSettings } from "../../../agent/agentSettings.ts";
 import { HttpCoreApi } from "../../../agent/core/HttpCoreApi.ts";
 import type { PeerProbe } from "../../../agent/core/PeerProbe.ts";
 import { AgentMetrics } from "../../../agent/status/AgentMetrics.ts";
-import type { AgentStatus } from "../../../lib/contract/AgentStatus.ts";
+import type { AgentStatus } from "../../../lib/contract/status/AgentStatus.ts";
 import type { KubeApi } from "../../../lib/kube/KubeApi.ts";
 import { systemClock } from "../../../lib/runtime/Clock.ts";
 import { systemRandom } from "../../../lib/runtime/Random.ts";
-import { RecordedLog } from "../../lib/kube/election/RecordedLog.ts";
+import { RecordedLog } from "../RecordedLog.ts";
 
 export interface RunningAgentOptions {
   /** The agent owns this client and closes it. */

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { parseDuration } from "../../../lib/contract/settingKinds.ts";
+import { parseDuration } from "../../../../lib/contract/settings/settingKinds.ts";
 
 describe("a duration", () => {
   for (const [text, milliseconds] of [

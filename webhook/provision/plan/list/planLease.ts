@@ -1,7 +1,7 @@
-import type { Lease } from "../../../lib/kube/election/Lease.ts";
+import type { Lease } from "../../../../lib/kube/election/Lease.ts";
 import { epochLimits, isEpochUnusable, readEpochs } from "./epochs.ts";
-import { type ProvisionAction, ownLabels } from "./ProvisionAction.ts";
-import type { ProvisionObservation, ProvisionSettings } from "./ProvisionObservation.ts";
+import { type ProvisionAction, ownLabels } from "../ProvisionAction.ts";
+import type { ProvisionObservation, ProvisionSettings } from "../ProvisionObservation.ts";
 
 /** The highest epoch below the limit in the list, present or last seen. Copies don't count: tenants can edit them. */
 function lastEpoch({ original, remembered }: ProvisionObservation, limit: number): number {

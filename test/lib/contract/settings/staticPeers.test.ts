@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import type { AnyPeer } from "../../../lib/contract/Peer.ts";
-import { staticPeers } from "../../../lib/contract/staticPeers.ts";
+import type { AnyPeer } from "../../../../lib/contract/Peer.ts";
+import { staticPeers } from "../../../../lib/contract/settings/staticPeers.ts";
 
 function parse(text: string): readonly AnyPeer[] | undefined {
   return staticPeers().parse(text);

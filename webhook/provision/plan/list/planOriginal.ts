@@ -1,11 +1,11 @@
-import { annotations, configMapKeys } from "../../../lib/contract/names.ts";
-import { hashPeers, renderPeers } from "../../../lib/contract/renderPeers.ts";
-import { parseRevision } from "../../../lib/contract/revision.ts";
-import type { ConfigMap } from "../../../lib/kube/KubeObject.ts";
+import { annotations, configMapKeys } from "../../../../lib/contract/names.ts";
+import { hashPeers, renderPeers } from "../../../../lib/contract/renderPeers.ts";
+import { parseRevision } from "../../../../lib/contract/revision.ts";
+import type { ConfigMap } from "../../../../lib/kube/KubeObject.ts";
 import { epochLimits, isEpochUnusable, readEpochs } from "./epochs.ts";
 import { copiedAnnotations, isCanonical, withoutRestarts } from "./listIntegrity.ts";
-import { type ProvisionAction, ownLabels, planRelease } from "./ProvisionAction.ts";
-import type { ProvisionObservation, ProvisionSettings } from "./ProvisionObservation.ts";
+import { type ProvisionAction, ownLabels, planRelease } from "../ProvisionAction.ts";
+import type { ProvisionObservation, ProvisionSettings } from "../ProvisionObservation.ts";
 
 interface Content {
   readonly data: Readonly<Record<string, string>>;

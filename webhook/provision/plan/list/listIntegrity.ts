@@ -1,8 +1,8 @@
-import { annotations, configMapKeys } from "../../../lib/contract/names.ts";
-import { parsePeerDocument } from "../../../lib/contract/parsePeerDocument.ts";
-import { hashPeers, renderPeers } from "../../../lib/contract/renderPeers.ts";
-import { parseRevision } from "../../../lib/contract/revision.ts";
-import type { ConfigMap } from "../../../lib/kube/KubeObject.ts";
+import { annotations, configMapKeys } from "../../../../lib/contract/names.ts";
+import { parsePeerDocument } from "../../../../lib/contract/parsePeerDocument.ts";
+import { hashPeers, renderPeers } from "../../../../lib/contract/renderPeers.ts";
+import { parseRevision } from "../../../../lib/contract/revision.ts";
+import type { ConfigMap } from "../../../../lib/kube/KubeObject.ts";
 
 /**
  * For the list and its copies. Stakater's Reloader restarts what mounts a ConfigMap that changes (Reloader 925):
