@@ -13,13 +13,16 @@ import { eventually } from "../../../test/lab/eventually.ts";
 
 /** A mounted list that can grow, with a fake Core for the agent and a plain HTTP endpoint for the reloader. */
 export class SwapScene {
+  /** The agent's validator. */
+  readonly own: { readonly name: string; readonly ip: string };
   readonly #mount: MountedConfigMap;
   readonly #core: FakeCore;
   readonly #server: Server;
   readonly #listed: number;
   #reloads = 0;
 
-  private constructor(directory: string, core: FakeCore, listed: number) {
+  private constructor(directory: string, core: FakeCore, listed: number, own: number) {
+    this.own = makeValidator(own);
     this.#mount = new MountedConfigMap(directory);
     this.#core = core;
     this.#listed = listed;
@@ -30,7 +33,7 @@ export class SwapScene {
   }
 
   /** Starts with `listed` validators in the list, and `more` that are running but not yet listed. */
-  static async open(directory: string, listed: number, more: number): Promise<SwapScene> {
+  static async open(directory: string, listed: number, more: number, own = 1): Promise<SwapScene> {
     // Only a few Cores are connected at first, so two are enough to close ledgers.
     const network = new FakeNetwork({ quorum: 2 });
     const options = (index: number) => ({
@@ -41,18 +44,15 @@ export class SwapScene {
       passphrase: knownPassphrases.get("testnet") ?? "",
       outboundSlots: 500,
     });
-    const core = new FakeCore(options(1));
-    for (let index = 2; index <= listed + more; index += 1) new CoreModel(options(index)).start();
+    const core = new FakeCore(options(own));
+    for (let index = 1; index <= listed + more; index += 1)
+      if (index !== own) new CoreModel(options(index)).start();
     await core.start();
-    const scene = new SwapScene(directory, core, listed);
+    const scene = new SwapScene(directory, core, listed, own);
     scene.#server.listen(0, "127.0.0.1");
     await once(scene.#server, "listening");
     await scene.add(0);
     return scene;
-  }
-
-  get own(): { readonly name: string; readonly ip: string } {
-    return makeValidator(1);
   }
 
   /** The URL of Core's admin HTTP endpoint. */

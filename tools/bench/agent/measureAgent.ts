@@ -1,3 +1,4 @@
+import assert from "node:assert/strict";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -7,7 +8,7 @@ import { freePort } from "../../../test/lab/stage/freePort.ts";
 import { kubeconfigText } from "../../../test/lab/stage/kubeconfigText.ts";
 import { eventually } from "../../../test/lab/eventually.ts";
 import type { Figure } from "../Figure.ts";
-import { openServer } from "../server/openServer.ts";
+import { type BenchServer, openServer } from "../server/openServer.ts";
 import { countSwaps, type Swaps } from "./countSwaps.ts";
 import { measureRest, type Rest } from "./measureRest.ts";
 import { agentProgram, bareNodeProgram, reloaderProgram } from "./programs.ts";
@@ -26,7 +27,7 @@ interface BenchSettings {
 const part = "agent";
 
 /** Milliseconds between starts, so that each program has the machine to itself. */
-const startEvery = 6_000;
+const startEvery = 3_000;
 
 const peer = "prometheus-config-reloader";
 
@@ -36,69 +37,96 @@ export async function measureAgent(
   places: { readonly reloader: string; readonly controlPlane: string },
   say: (line: string) => void,
 ): Promise<readonly Figure[]> {
-  const rests: Record<"agent" | "peer" | "node", Rest[]> = { agent: [], peer: [], node: [] };
-  const swaps: Record<"agent" | "peer", Swaps[]> = { agent: [], peer: [] };
-  const connections: number[] = [];
   const directory = await mkdtemp(join(tmpdir(), "bench-"));
-  const server = await openServer(places.controlPlane, settings.validators);
+  const servers: BenchServer[] = [];
   try {
+    while (servers.length < settings.rounds)
+      servers.push(await openServer(places.controlPlane, settings.validators));
     say(`${settings.rounds} of each at rest for ${settings.restSeconds} s, side by side`);
-    const rounds = Array.from({ length: settings.rounds }, async (_, round) => {
-      await pass(round * startEvery);
-      const agent = atRest(settings, join(directory, `a${round}`), server.kubeconfig, async (program) =>
-        connections.push(await program.connectionsTo(server.port)),
-      );
-      await pass(startEvery / 3);
-      const reloader = peerAtRest(settings, join(directory, `b${round}`), places.reloader);
-      await pass(startEvery / 3);
-      rests.node.push(await nodeAtRest(settings));
-      rests.agent.push(await agent);
-      rests.peer.push(await reloader);
-    });
-    await Promise.all(rounds);
+    const rests = await measureRests(settings, servers, directory, places.reloader);
     const away = join(directory, "away");
     const nowhere = `https://127.0.0.1:${await freePort()}`;
-    await writeFile(away, kubeconfigText({ url: nowhere, ca: server.ca, token: "-" }));
+    await writeFile(away, kubeconfigText({ url: nowhere, ca: servers[0]?.ca ?? "", token: "-" }));
+    const swaps: Record<"agent" | "peer", Swaps[]> = { agent: [], peer: [] };
     for (let round = 1; round <= settings.rounds; round += 1) {
       say(`round ${round} of ${settings.rounds}: swaps`);
       swaps.agent.push(await agentSwaps(settings, join(directory, `c${round}`), away));
       swaps.peer.push(await peerSwaps(settings, join(directory, `d${round}`), places.reloader));
     }
+    return [...rests, ...swapFigures("agent", swaps.agent), ...swapFigures(peer, swaps.peer)];
   } finally {
-    await server.close();
+    for (const server of servers) await server.close();
     await rm(directory, { recursive: true, force: true });
   }
+}
+
+/** Runs each program once per server, side by side. Each server has a leader and an agent that is no candidate. */
+async function measureRests(
+  settings: BenchSettings,
+  servers: readonly BenchServer[],
+  directory: string,
+  reloader: string,
+): Promise<readonly Figure[]> {
+  let starts = 0;
+  const each = <T>(measure: (server: BenchServer, folder: string) => Promise<T>): Promise<T[]> =>
+    Promise.all(
+      servers.map(async (server) => {
+        const turn = (starts += 1);
+        await pass(turn * startEvery);
+        return measure(server, join(directory, `rest${turn}`));
+      }),
+    );
+  const [leaders, agents, peers, nodes] = await Promise.all([
+    each((server, folder) => atRest(settings, server, folder, true)),
+    each((server, folder) => atRest(settings, server, folder, false)),
+    each((_server, folder) => peerAtRest(settings, folder, reloader)),
+    each(() => nodeAtRest(settings)),
+  ]);
+  const values = [...agents, ...leaders].map(({ connections }) => connections);
   return [
-    ...restFigures("agent", rests.agent, true),
-    ...restFigures(peer, rests.peer, false),
-    ...restFigures("bare Node", rests.node, false),
-    {
-      part,
-      what: "connections to the API server",
-      of: "agent",
-      unit: "",
-      values: connections,
-      bar: 5,
-      aim: 1,
-    },
-    ...swapFigures("agent", swaps.agent),
-    ...swapFigures(peer, swaps.peer),
+    ...restFigures("agent", agents, true),
+    ...restFigures("leader", leaders, true),
+    ...restFigures(peer, peers, false),
+    ...restFigures("bare Node", nodes, false),
+    { part, what: "connections to the API server", of: "agent", unit: "", values, bar: 5, aim: 1 },
   ];
 }
 
+/** Rejects if the agent was not at rest in its role. */
 async function atRest(
-  settings: BenchSettings,
+  { restSeconds, validators }: BenchSettings,
+  { fleet, kubeconfig, port }: BenchServer,
   directory: string,
-  kubeconfig: string,
-  afterwards: (program: Awaited<ReturnType<typeof agentProgram>>) => Promise<unknown>,
-): Promise<Rest> {
-  const scene = await SwapScene.open(directory, settings.validators, 0);
+  leads: boolean,
+): Promise<Rest & { readonly connections: number }> {
+  const [name = ""] =
+    fleet
+      .pods(validators)
+      .at(leads ? 0 : -1)
+      ?.split("-") ?? [];
+  // The fleet counts its validators from 0, the scene from 1.
+  const scene = await SwapScene.open(directory, validators, 0, Number(name.slice(1)) + 1);
   const healthPort = await freePort();
-  const program = await agentProgram({ ...scene.own, kubeconfig, directory, healthPort, coreUrl: scene.url });
+  const program = await agentProgram({
+    ...scene.own,
+    name,
+    kubeconfig,
+    directory,
+    healthPort,
+    coreUrl: scene.url,
+  });
+  const events: string[] = [];
+  program.onLine((line) => events.push((JSON.parse(line) as { readonly event: string }).event));
   try {
-    const rest = await measureRest(program, `http://127.0.0.1:${healthPort}/readyz`, settings.restSeconds);
-    await afterwards(program);
-    return rest;
+    const rest = await measureRest(program, `http://127.0.0.1:${healthPort}/readyz`, restSeconds);
+    const wanted = ["core.healthy", ...(leads ? ["leader.acquired"] : []), "peers.confirmed"];
+    const telling = /^(core.healthy|leader.(acquired|lost)|peers.(confirmed|usurping))$/;
+    assert.deepEqual(
+      events.filter((event) => telling.test(event)).toSorted(),
+      wanted,
+      `not at rest: ${events.join()}`,
+    );
+    return { ...rest, connections: await program.connectionsTo(port) };
   } finally {
     await program.stop();
     await scene.close();

@@ -7,7 +7,7 @@ const [barWidth, rowHeight, top] = [260, 26, 44];
 /** The average width of a character, and the width of the longest value after a bar. */
 const [characterWidth, valueWidth] = [7, 110];
 
-const products: ReadonlySet<string> = new Set(["agent", "webhook", "cli"]);
+const products: ReadonlySet<string> = new Set(["agent", "leader", "webhook", "cli"]);
 const colours = { product: "#0b7285", peer: "#868e96", text: "#868e96" };
 
 /** Returns the figures that have a counterpart to compare with, grouped together. */
