@@ -7,20 +7,21 @@ const misnamed = [
   "nodejs_active_resources_total",
 ];
 
-/** Metrics of heap spaces and garbage collection: 33 of about 70 series. */
+/** Heap spaces, garbage collection and the event loop's sampled lag: 40 of about 70 series. */
 const detailed = [
   "nodejs_gc_duration_seconds",
   "nodejs_heap_space_size_total_bytes",
   "nodejs_heap_space_size_used_bytes",
   "nodejs_heap_space_size_available_bytes",
+  ...["min", "max", "mean", "stddev", "p50", "p90", "p99"].map((of) => `nodejs_eventloop_lag_${of}_seconds`),
 ];
 
-/** Milliseconds between two samples of the event loop's lag; each wakes the process up. prom-client's default is 10. */
-const rareSamples = 500;
+/** Milliseconds between two samples of the event loop's lag; each wakes the process. prom-client can't turn them off. */
+const rareSamples = 3_600_000;
 
 /**
  * Adds the usual Node and process metrics (`process_*`, `nodejs_*`). Without `details`, it leaves out heap spaces and
- * garbage collection and samples the event loop rarely, for programs with many instances.
+ * garbage collection and measures the event loop's lag only at a scrape, for programs with many instances.
  */
 export function collectProcessMetrics(register: Registry, { details }: { readonly details: boolean }): void {
   collectDefaultMetrics({ register, ...(!details && { eventLoopMonitoringPrecision: rareSamples }) });

@@ -66,6 +66,10 @@ describe("the agent's metrics", () => {
     assert.match(text, /^nodejs_eventloop_lag_seconds /m);
   });
 
+  it("leave out the sampled lag of the event loop, which includes the time between samples", async () => {
+    assert.doesNotMatch(await metrics.registry.metrics(), /nodejs_eventloop_lag_\w+_seconds/);
+  });
+
   it("have the labels installation and network, unless a series has its own network", async () => {
     const labelled = new AgentMetrics({ version: "1.2.3", installation: "stellar-system" });
     use(labelled);
