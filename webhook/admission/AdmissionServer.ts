@@ -1,5 +1,6 @@
 import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from "fastify";
 import type { Server } from "node:https";
+import type { Readable } from "node:stream";
 import { ConnectionBound } from "../../lib/runtime/serving/ConnectionBound.ts";
 import { listenOnAnyFamily, withoutSchemas } from "../../lib/runtime/serving/fastifyServer.ts";
 import type { AdmissionLimits } from "./admissionLimits.ts";
@@ -117,15 +118,13 @@ export class AdmissionServer {
       exposeHeadRoutes: false,
     });
     app.removeAllContentTypeParsers();
-    app.addContentTypeParser(
-      "application/json",
-      (request: FastifyRequest, payload: AsyncIterable<Buffer>) => {
-        const { limits } = this.#options;
-        return readBody(payload, { limits, budget: this.#budget, address: request.ip });
-      },
-    );
-    app.addHook("onSend", async (_request, reply) => {
+    app.addContentTypeParser("application/json", (request: FastifyRequest, payload: Readable) => {
+      const { limits } = this.#options;
+      return readBody(payload, { limits, budget: this.#budget, address: request.ip });
+    });
+    app.addHook("onSend", (_request, reply, _payload, done) => {
       if (this.#draining) reply.header("connection", "close");
+      done();
     });
     app.post("/mutate", (request, reply) => send(reply, this.#mutate(request.body as ReadBody | undefined)));
     app.setNotFoundHandler((request, reply) =>

@@ -1,3 +1,4 @@
+import type { Readable } from "node:stream";
 import { JsonValueCounter } from "../../lib/runtime/JsonValueCounter.ts";
 import type { AdmissionLimits } from "./admissionLimits.ts";
 import type { BodyBudget } from "./BodyBudget.ts";
@@ -26,11 +27,29 @@ const overhead = 512;
 const readFactor = 2;
 
 /**
+ * Passes each chunk to `take`. Rejects if the stream breaks; if `take` throws, it also stops reading. Events cost less
+ * CPU time than `for await`.
+ */
+function readChunks(stream: Readable, take: (chunk: Buffer) => void): Promise<void> {
+  return new Promise((resolve, reject) => {
+    stream.on("end", resolve).on("error", reject);
+    stream.on("data", (chunk: Buffer) => {
+      try {
+        take(chunk);
+      } catch (error) {
+        stream.pause();
+        reject(error as Error);
+      }
+    });
+  });
+}
+
+/**
  * Reads a request's body. Reads a refused body to its end, too, and drops it: a client that is still sending would
  * otherwise see a reset instead of the response. Rejects beyond twice the limit.
  */
 export async function readBody(
-  stream: AsyncIterable<Buffer>,
+  stream: Readable,
   { limits, budget, address }: ReadBodyOptions,
 ): Promise<ReadBody> {
   const counter = new JsonValueCounter();
@@ -45,11 +64,11 @@ export async function readBody(
   };
   const share = budget.open(address, () => refuse("busy", "other bodies need the memory"));
   try {
-    for await (const chunk of stream) {
+    await readChunks(stream, (chunk) => {
       length += chunk.length;
       if (length > limits.body * readFactor)
         throw new Error(`the body has more than ${limits.body * readFactor} bytes`);
-      if (refusal) continue;
+      if (refusal) return;
       if (length > limits.body) refuse("too-large", `the body has more than ${limits.body} bytes`);
       else if (!share.take(chunk.length + overhead)) refuse("busy", "there is no memory for the body now");
       else chunks.push(chunk);
@@ -58,7 +77,7 @@ export async function readBody(
         for (; counted < chunks.length; counted += 1) counter.add(chunks[counted] ?? chunk);
       if (counter.count > limits.values)
         refuse("too-many-values", `the body has more than ${limits.values} JSON values`);
-    }
+    });
     return refusal ?? { ok: true, body: Buffer.concat(chunks) };
   } finally {
     share.release();

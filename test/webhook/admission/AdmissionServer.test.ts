@@ -5,6 +5,7 @@ import { describe, test } from "node:test";
 import { connect } from "node:tls";
 import * as fc from "fast-check";
 import type { AdmissionResponse } from "../../../webhook/admission/admissionReview.ts";
+import { eventually, patience } from "../../lab/eventually.ts";
 import { arbitraryPods } from "../inject/arbitraryPods.ts";
 import { injectionContext } from "../inject/injectionContext.ts";
 import { admissionReview } from "./admissionReview.ts";
@@ -137,6 +138,26 @@ describe("AdmissionServer", () => {
     );
     assert.equal((await admission.post(review(), { agent })).status, 200);
     agent.destroy();
+  });
+
+  test("a body of more than twice the limit is not read to its end", async () => {
+    await using admission = await TestAdmission.open(undefined, { body: 100_000 });
+    const upload = await Upload.begin(admission.port, 2, 1_000_000);
+    await upload.send(300_000);
+    await eventually("the request has failed", patience, () => admission.counted.includes("failed"));
+    assert.doesNotMatch(await upload.end(), /^HTTP\/1.1 [24]/);
+    assert.equal((await admission.post(review())).status, 200);
+  });
+
+  test("a client that disconnects in the middle of a body frees its memory", async () => {
+    await using admission = await TestAdmission.open(undefined, { inFlight: 2_000_000 });
+    const upload = await Upload.begin(admission.port, 1);
+    await upload.send(1_400_000);
+    await admission.received(1, 1_400_000);
+    const post = async () => (await admission.post(`${review()}${" ".repeat(900_000)}`)).status;
+    assert.equal(await post(), 503);
+    upload.abort();
+    await eventually("the same review fits", patience, async () => (await post()) === 200);
   });
 
   test("a review of 9 MiB is read", async () => {

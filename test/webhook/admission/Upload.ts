@@ -60,6 +60,11 @@ export class Upload {
     await this.send(this.#length - this.#sent);
     return this.#answer;
   }
+
+  /** Closes the connection in the middle of the body. */
+  abort(): void {
+    this.#socket.destroy();
+  }
 }
 
 async function secure(port: number, from: number): Promise<TLSSocket> {
