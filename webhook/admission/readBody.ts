@@ -38,7 +38,7 @@ function readChunks(stream: Readable, take: (chunk: Buffer) => void): Promise<vo
         take(chunk);
       } catch (error) {
         stream.pause();
-        reject(error as Error);
+        reject(error);
       }
     });
   });
