@@ -27,7 +27,7 @@ import { chartedWebhookFigures } from "./webhook/webhookFigures.ts";
 const help = `npm run bench [-- OPTIONS] [-- PART…]
 
 Builds what it needs, measures, prints one table, writes tools/bench/results.json, and draws docs/bench-PART.svg.
-All parts take about 35 minutes on two cores. Each is saved when it ends: to resume, name those that are left.
+All parts take about 50 minutes on two slow cores. Each is saved when it ends: to resume, name those that are left.
 
   agent     the agent beside prometheus-config-reloader: memory, start, processor at rest, swap to call (Linux)
   bundles   what the bundles weigh
