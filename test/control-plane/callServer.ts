@@ -16,7 +16,10 @@ export interface ServerAnswer {
   readonly warnings: string;
 }
 
-/** Sends one request to the API server without using the client under test. Times out after 10 s. */
+/** The default of kube-apiserver's `--request-timeout`. A busy server needs over 10 s to store a huge object. */
+const deadline = 60_000;
+
+/** Sends one request to the API server without using the client under test. Waits as long as the server may take. */
 export async function callServer(call: ServerCall): Promise<ServerAnswer> {
   return new Promise((resolve, reject) => {
     const headers = {
@@ -25,7 +28,7 @@ export async function callServer(call: ServerCall): Promise<ServerAnswer> {
       "content-type": "application/json",
     };
     const { method, ca } = call;
-    const signal = AbortSignal.timeout(10_000);
+    const signal = AbortSignal.timeout(deadline);
     const outgoing = request(new URL(call.path, call.url), { method, headers, ca, signal }, (response) => {
       let text = "";
       response.setEncoding("utf8");

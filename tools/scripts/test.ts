@@ -98,6 +98,9 @@ const apart =
 /** Files that assert subsecond timings. */
 const isTimed = /(latency|Publisher)\.control-plane\.test\.ts$/;
 
+/** Sends hundreds of megabytes within the webhook's request timeout, so it needs most of the CPUs. */
+const isLast = /admission.load\.test\.ts$/;
+
 /** Small enough to spread the groups evenly over the CPUs. */
 const groupSize = 25;
 
@@ -132,12 +135,16 @@ async function planProcesses(files: readonly string[], directory: string): Promi
     waiting = [],
     timed = [],
     busy = [],
+    last = [],
   } = Object.groupBy(alone, (file) => {
+    if (isLast.test(file)) return "last";
     if (isTimed.test(file)) return "timed";
     return file.endsWith(".control-plane.test.ts") ? "waiting" : "busy";
   });
   const late = waiting.splice(-waiting.length / 4);
-  return [...interleave(waiting, [...busy, ...groups]), ...timed, ...late].map((file) => resolve(file));
+  return [...interleave(waiting, [...busy, ...groups]), ...timed, ...late, ...last].map((file) =>
+    resolve(file),
+  );
 }
 
 /** Resolves with true when all have passed. */
