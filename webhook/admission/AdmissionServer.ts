@@ -5,7 +5,7 @@ import { ConnectionBound } from "../../lib/runtime/serving/ConnectionBound.ts";
 import { listenOnAnyFamily, withoutSchemas } from "../../lib/runtime/serving/fastifyServer.ts";
 import type { AdmissionLimits } from "./admissionLimits.ts";
 import { BodyBudget } from "./BodyBudget.ts";
-import { type ReadBody, readBody } from "./readBody.ts";
+import { type ReadBody, readBody, UnreadBodyError } from "./readBody.ts";
 import { type ReviewAnswer, ReviewHandler, type ReviewHandlerOptions } from "./ReviewHandler.ts";
 
 /** PEM. */
@@ -127,16 +127,17 @@ export class AdmissionServer {
       done();
     });
     app.post("/mutate", (request, reply) => send(reply, this.#mutate(request.body as ReadBody | undefined)));
-    app.setNotFoundHandler((request, reply) =>
-      request.url === "/mutate"
-        ? send(
-            reply.header("allow", "POST"),
-            this.#handler.refuse("wrong-method", `the method must be POST, not ${request.method}`),
-          )
-        : send(reply, this.#handler.refuse("not-found", "the only path is /mutate")),
+    app.setNotFoundHandler((request, reply) => this.#notFound(request, reply));
+    app.setErrorHandler((error, request, reply) =>
+      request.is404 ? this.#notFound(request, reply) : this.#fail(error, reply),
     );
-    app.setErrorHandler((error, _request, reply) => this.#fail(error, reply));
     return app;
+  }
+
+  #notFound({ url, method }: FastifyRequest, reply: FastifyReply): FastifyReply {
+    if (url !== "/mutate") return send(reply, this.#handler.refuse("not-found", "the only path is /mutate"));
+    const refusal = this.#handler.refuse("wrong-method", `the method must be POST, not ${method}`);
+    return send(reply.header("allow", "POST"), refusal);
   }
 
   #mutate(read: ReadBody | undefined): ReviewAnswer {
@@ -145,6 +146,8 @@ export class AdmissionServer {
   }
 
   #fail(error: unknown, reply: FastifyReply): FastifyReply {
+    if (error instanceof UnreadBodyError)
+      return send(reply, this.#handler.refuse(error.reason, error.message));
     const status = (error as { statusCode?: unknown }).statusCode;
     if (status === 415)
       return send(

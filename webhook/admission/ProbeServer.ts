@@ -47,7 +47,6 @@ export class ProbeServer {
     this.#options = options;
     this.#app = fastify({
       ...withoutSchemas,
-      bodyLimit: 1024,
       requestTimeout,
       connectionTimeout,
       maxRequestsPerSocket,
@@ -55,6 +54,10 @@ export class ProbeServer {
       http,
     });
     new ConnectionBound(connections).guard(this.#app.server);
+    // No route takes a body. Fastify would parse one first, and its errors would count as the webhook's.
+    this.#app.addHook("onRequest", async ({ is404 }, reply) =>
+      is404 ? reply.code(404).send("not found\n") : undefined,
+    );
     this.#app.get("/healthz", (_request, reply) => probe(options.liveness(), reply));
     this.#app.get("/readyz", (_request, reply) => probe(options.readiness(), reply));
     this.#app.get("/links", () => options.links());

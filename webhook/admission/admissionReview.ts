@@ -32,6 +32,7 @@ export interface AdmissionResponse {
 /** Why a request gets no AdmissionReview, with the HTTP status. Logs and metrics use these names. */
 export const reviewRefusals = {
   "empty-body": 400,
+  incomplete: 400,
   "not-json": 400,
   "not-an-admission-review": 400,
   "no-request": 400,

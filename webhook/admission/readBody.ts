@@ -21,6 +21,17 @@ export type ReadBody =
 
 type Refusal = Extract<ReadBody, { ok: false }>;
 
+/** The client is at fault that its body was not read to the end. The connection can't serve another request. */
+export class UnreadBodyError extends Error {
+  override readonly name = "UnreadBodyError";
+  readonly reason: "incomplete" | "too-large";
+
+  constructor(reason: UnreadBodyError["reason"], message: string, options?: ErrorOptions) {
+    super(message, options);
+    this.reason = reason;
+  }
+}
+
 /** Bytes of memory for each chunk besides its content: a client may send one byte at a time. */
 const overhead = 512;
 /** Reads up to this many times the limit: the API server may send twice the limit for a pod that etcd can't store. */
@@ -32,7 +43,12 @@ const readFactor = 2;
  */
 function readChunks(stream: Readable, take: (chunk: Buffer) => void): Promise<void> {
   return new Promise((resolve, reject) => {
-    stream.on("end", resolve).on("error", reject);
+    stream.on("end", resolve);
+    stream.on("error", (cause) => {
+      reject(
+        new UnreadBodyError("incomplete", "the client disconnected or timed out during the body", { cause }),
+      );
+    });
     stream.on("data", (chunk: Buffer) => {
       try {
         take(chunk);
@@ -46,7 +62,8 @@ function readChunks(stream: Readable, take: (chunk: Buffer) => void): Promise<vo
 
 /**
  * Reads a request's body. Reads a refused body to its end, too, and drops it: a client that is still sending would
- * otherwise see a reset instead of the response. Rejects beyond twice the limit.
+ * otherwise see a reset instead of the response. Rejects with UnreadBodyError beyond twice the limit, or if the
+ * connection ends first.
  */
 export async function readBody(
   stream: Readable,
@@ -67,7 +84,7 @@ export async function readBody(
     await readChunks(stream, (chunk) => {
       length += chunk.length;
       if (length > limits.body * readFactor)
-        throw new Error(`the body has more than ${limits.body * readFactor} bytes`);
+        throw new UnreadBodyError("too-large", `the body has more than ${limits.body * readFactor} bytes`);
       if (refusal) return;
       if (length > limits.body) refuse("too-large", `the body has more than ${limits.body} bytes`);
       else if (!share.take(chunk.length + overhead)) refuse("busy", "there is no memory for the body now");

@@ -144,8 +144,9 @@ describe("AdmissionServer", () => {
     await using admission = await TestAdmission.open(undefined, { body: 100_000 });
     const upload = await Upload.begin(admission.port, 2, 1_000_000);
     await upload.send(300_000);
-    await eventually("the request has failed", patience, () => admission.counted.includes("failed"));
-    assert.doesNotMatch(await upload.end(), /^HTTP\/1.1 [24]/);
+    // The server closes a connection with unread bytes, so a reset may overtake its response.
+    assert.match(await upload.stall(), /^(HTTP\/1.1 413 |$)/);
+    assert.deepEqual(admission.counted, ["too-large"]);
     assert.equal((await admission.post(review())).status, 200);
   });
 
@@ -158,6 +159,25 @@ describe("AdmissionServer", () => {
     assert.equal(await post(), 503);
     upload.abort();
     await eventually("the same review fits", patience, async () => (await post()) === 200);
+  });
+
+  test("a client that disconnects in the middle of a body is no failure of the webhook", async () => {
+    await using admission = await TestAdmission.open();
+    const upload = await Upload.begin(admission.port, 1);
+    await upload.send(1_000);
+    await admission.received(1, 1_000);
+    upload.abort();
+    await eventually("the request is counted", patience, () => admission.counted.length > 0);
+    assert.deepEqual(admission.counted, ["incomplete"]);
+    assert.deepEqual(
+      admission.lines.filter(({ level }) => level === "error"),
+      [],
+    );
+  });
+
+  test("a method that Fastify checks itself is refused like any other", async () => {
+    await using admission = await TestAdmission.open();
+    assert.match(await Upload.bare(admission.port, "QUERY /mutate"), /^HTTP\/1.1 405 /);
   });
 
   test("a review of 9 MiB is read", async () => {

@@ -40,3 +40,26 @@ test("probes tell what is missing, and metrics are Prometheus's text", async () 
     await server.close();
   }
 });
+
+test("a body that can't be parsed is no failure of the webhook", async (context) => {
+  const server = new ProbeServer({
+    host: "127.0.0.1",
+    port: 0,
+    liveness: () => [],
+    readiness: () => [],
+    registry: new WebhookMetrics("1.2.3").registry,
+    links: () => [],
+    clock: systemClock,
+    log: silent,
+  });
+  const url = `http://127.0.0.1:${await server.listen()}/healthz`;
+  context.after(() => server.close());
+  const headers = { "content-type": "application/json" };
+  for (const method of ["POST", "QUERY"])
+    for (const body of ["", "{", " ".repeat(2_000)])
+      assert.equal(
+        (await fetch(url, { method, headers, body })).status,
+        404,
+        `${method} of ${body.length} bytes`,
+      );
+});

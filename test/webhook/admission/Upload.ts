@@ -38,6 +38,13 @@ export class Upload {
     return collect(socket);
   }
 
+  /** Sends a method and a path without content type or body, and returns the response. */
+  static async bare(port: number, request: string): Promise<string> {
+    const socket = await secure(port, 1);
+    socket.write(`${request} HTTP/1.1\r\nhost: webhook\r\nconnection: close\r\n\r\n`);
+    return collect(socket);
+  }
+
   /** Opens a connection and sends nothing, not even a handshake. */
   static async connect(port: number, from: number): Promise<Socket> {
     const socket = connectTcp({ port, host: "127.0.0.1", localAddress: `127.0.0.${from}` });
@@ -47,8 +54,8 @@ export class Upload {
   }
 
   /** Sends the next part of the body, or that number of spaces. Resolves once the write completes or fails. */
-  async send(part: number | string): Promise<void> {
-    const bytes = typeof part === "number" ? Buffer.alloc(part, " ") : Buffer.from(part);
+  async send(part: number | Buffer): Promise<void> {
+    const bytes = typeof part === "number" ? Buffer.alloc(part, " ") : part;
     this.#sent += bytes.length;
     await new Promise((resolve) => {
       this.#socket.write(bytes, resolve);
@@ -58,6 +65,11 @@ export class Upload {
   /** Sends the rest of the body and resolves with the whole response. */
   async end(): Promise<string> {
     await this.send(this.#length - this.#sent);
+    return this.#answer;
+  }
+
+  /** Sends nothing more, and resolves with the whole response once the server closes the connection. */
+  stall(): Promise<string> {
     return this.#answer;
   }
 

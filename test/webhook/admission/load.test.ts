@@ -93,19 +93,21 @@ describe(`the webhook's process in ${memory / mebibyte} MiB`, { timeout: 300_000
   it("survives many of the worst bodies at once, and those that stop half way", async () => {
     // As many values and bytes as the server accepts.
     const worst = attackBodies(0.37 * mebibyte, 9 * mebibyte);
-    const bodies = ["empty objects", "arrays in arrays", "objects of unlike fields"].map(
-      (name) => worst.get(name) ?? "",
+    // Encode them first, and only once: the server gives each request 10 s from its first byte.
+    const bodies = ["empty objects", "arrays in arrays", "objects of unlike fields"].map((name) =>
+      Buffer.from(worst.get(name) ?? ""),
     );
+    const unfinished = Buffer.alloc(8 * mebibyte, " ");
     const hoards = await Promise.all(
       Array.from({ length: 30 }, (_, index) => Upload.begin(replica.port, 3 + (index % 3), 9 * mebibyte)),
     );
-    await Promise.all(hoards.map((hoard) => hoard.send(8 * mebibyte)));
+    await Promise.all(hoards.map((hoard) => hoard.send(unfinished)));
     assert.equal(await healthy(), 200, "the API server's own is taken meanwhile");
     // Connect all clients before this process gets busy sending: a handshake may take 5 s.
     const uploads = await Promise.all(
       Array.from({ length: 30 }, async (_, index) => {
-        const body = bodies[index % 3] ?? "";
-        return { body, upload: await Upload.begin(replica.port, 6 + (index % 3), Buffer.byteLength(body)) };
+        const body = bodies[index % 3] ?? Buffer.alloc(0);
+        return { body, upload: await Upload.begin(replica.port, 6 + (index % 3), body.length) };
       }),
     );
     const answers = await Promise.all(
@@ -118,6 +120,9 @@ describe(`the webhook's process in ${memory / mebibyte} MiB`, { timeout: 300_000
     const isExpected = (answer: string): boolean => /^(HTTP\/1\.1 (200|503) |$)/.test(answer);
     assert.ok(answers.every(isExpected), answers.join("\n"));
     await survives("sixty bodies of 9 MiB");
+    for (const hoard of hoards) assert.match(await hoard.stall(), /^(HTTP\/1\.1 408 |$)/);
+    assert.equal(await healthy(), 200);
+    assert.deepEqual(replica.process.logged("http.failed"), []);
   });
 
   it("survives five thousand connections that say nothing, or half of something", async () => {
