@@ -98,8 +98,8 @@ const apart =
 /** Files that assert subsecond timings. */
 const isTimed = /(latency|Publisher)\.control-plane\.test\.ts$/;
 
-/** Sends hundreds of megabytes within the webhook's request timeout, so it needs most of the CPUs. */
-const isLast = /admission.load\.test\.ts$/;
+/** Files that flood a server, which must keep up within its own timeouts: they need most of the CPUs. */
+const isLast = /\bload\.test\.ts$/;
 
 /** Small enough to spread the groups evenly over the CPUs. */
 const groupSize = 25;
