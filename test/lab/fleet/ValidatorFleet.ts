@@ -57,8 +57,13 @@ export class ValidatorFleet {
   }
 
   address(index: number, generation: number): string {
-    return `10.${generation}.${Math.floor(index / 250)}.${(index % 250) + 1}`;
+    return fleetAddress(index, generation);
   }
+}
+
+/** The IP address of validator vINDEX after it has moved `generation` times. */
+export function fleetAddress(index: number, generation: number): string {
+  return `10.${generation}.${Math.floor(index / 250)}.${(index % 250) + 1}`;
 }
 
 function deadline(): { readonly signal: AbortSignal } {

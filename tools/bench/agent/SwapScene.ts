@@ -10,6 +10,10 @@ import { CoreModel } from "../../../test/lab/fake-core/CoreModel.ts";
 import { FakeCore } from "../../../test/lab/fake-core/FakeCore.ts";
 import { FakeNetwork } from "../../../test/lab/fake-core/FakeNetwork.ts";
 import { eventually } from "../../../test/lab/eventually.ts";
+import { fleetAddress } from "../../../test/lab/fleet/ValidatorFleet.ts";
+
+/** Has the name and address that a ValidatorFleet gives it, so that mounted list and API server agree. */
+const validator = (index: number) => makeValidator(index, { ip: fleetAddress(index, 0) });
 
 /** A mounted list that can grow, with a fake Core for the agent and a plain HTTP endpoint for the reloader. */
 export class SwapScene {
@@ -22,7 +26,7 @@ export class SwapScene {
   #reloads = 0;
 
   private constructor(directory: string, core: FakeCore, listed: number, own: number) {
-    this.own = makeValidator(own);
+    this.own = validator(own);
     this.#mount = new MountedConfigMap(directory);
     this.#core = core;
     this.#listed = listed;
@@ -33,19 +37,19 @@ export class SwapScene {
   }
 
   /** Starts with `listed` validators in the list, and `more` that are running but not yet listed. */
-  static async open(directory: string, listed: number, more: number, own = 1): Promise<SwapScene> {
+  static async open(directory: string, listed: number, more: number, own = 0): Promise<SwapScene> {
     // Only a few Cores are connected at first, so two are enough to close ledgers.
     const network = new FakeNetwork({ quorum: 2 });
     const options = (index: number) => ({
       clock,
       network,
       name: `v${index}`,
-      address: makeValidator(index).peerString,
+      address: validator(index).peerString,
       passphrase: knownPassphrases.get("testnet") ?? "",
       outboundSlots: 500,
     });
     const core = new FakeCore(options(own));
-    for (let index = 1; index <= listed + more; index += 1)
+    for (let index = 0; index < listed + more; index += 1)
       if (index !== own) new CoreModel(options(index)).start();
     await core.start();
     const scene = new SwapScene(directory, core, listed, own);
@@ -74,7 +78,7 @@ export class SwapScene {
 
   /** Adds `count` validators to the initial list. */
   async add(count: number): Promise<void> {
-    const peers = Array.from({ length: this.#listed + count }, (_, index) => makeValidator(index + 1));
+    const peers = Array.from({ length: this.#listed + count }, (_, index) => validator(index));
     await this.#mount.write({ ...renderPeers(peers), revision: `1.${count}` });
   }
 

@@ -1,4 +1,3 @@
-import assert from "node:assert/strict";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -10,6 +9,7 @@ import { eventually } from "../../../test/lab/eventually.ts";
 import type { Figure } from "../Figure.ts";
 import { type BenchServer, openServer } from "../server/openServer.ts";
 import { countSwaps, type Swaps } from "./countSwaps.ts";
+import { measureAgentRest } from "./measureAgentRest.ts";
 import { measureRest, type Rest } from "./measureRest.ts";
 import { agentProgram, bareNodeProgram, reloaderProgram } from "./programs.ts";
 import { SwapScene } from "./SwapScene.ts";
@@ -77,8 +77,8 @@ async function measureRests(
       }),
     );
   const [leaders, agents, peers, nodes] = await Promise.all([
-    each((server, folder) => atRest(settings, server, folder, true)),
-    each((server, folder) => atRest(settings, server, folder, false)),
+    each((server, folder) => measureAgentRest(settings, server, folder, "leader")),
+    each((server, folder) => measureAgentRest(settings, server, folder, "follower")),
     each((_server, folder) => peerAtRest(settings, folder, reloader)),
     each(() => nodeAtRest(settings)),
   ]);
@@ -90,47 +90,6 @@ async function measureRests(
     ...restFigures("bare Node", nodes, false),
     { part, what: "connections to the API server", of: "agent", unit: "", values, bar: 5, aim: 1 },
   ];
-}
-
-/** Rejects if the agent was not at rest in its role. */
-async function atRest(
-  { restSeconds, validators }: BenchSettings,
-  { fleet, kubeconfig, port }: BenchServer,
-  directory: string,
-  leads: boolean,
-): Promise<Rest & { readonly connections: number }> {
-  const [name = ""] =
-    fleet
-      .pods(validators)
-      .at(leads ? 0 : -1)
-      ?.split("-") ?? [];
-  // The fleet counts its validators from 0, the scene from 1.
-  const scene = await SwapScene.open(directory, validators, 0, Number(name.slice(1)) + 1);
-  const healthPort = await freePort();
-  const program = await agentProgram({
-    ...scene.own,
-    name,
-    kubeconfig,
-    directory,
-    healthPort,
-    coreUrl: scene.url,
-  });
-  const events: string[] = [];
-  program.onLine((line) => events.push((JSON.parse(line) as { readonly event: string }).event));
-  try {
-    const rest = await measureRest(program, `http://127.0.0.1:${healthPort}/readyz`, restSeconds);
-    const wanted = ["core.healthy", ...(leads ? ["leader.acquired"] : []), "peers.confirmed"];
-    const telling = /^(core.healthy|leader.(acquired|lost)|peers.(confirmed|usurping))$/;
-    assert.deepEqual(
-      events.filter((event) => telling.test(event)).toSorted(),
-      wanted,
-      `not at rest: ${events.join()}`,
-    );
-    return { ...rest, connections: await program.connectionsTo(port) };
-  } finally {
-    await program.stop();
-    await scene.close();
-  }
 }
 
 async function peerAtRest(settings: BenchSettings, directory: string, binary: string): Promise<Rest> {

@@ -11,7 +11,7 @@ interface AgentPlace {
   /** The name of the agent's validator. */
   readonly name: string;
   readonly ip: string;
-  readonly maxDialedPeers?: number;
+  readonly maxDialedPeers?: number | undefined;
 }
 
 /** The agent's bundle with the flags and the environment of its image. */

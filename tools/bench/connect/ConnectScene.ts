@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { setTimeout as pass } from "node:timers/promises";
 import { knownPassphrases } from "../../../lib/contract/networks.ts";
-import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
+import type { Lease } from "../../../lib/kube/election/Lease.ts";
 import { systemClock as clock } from "../../../lib/runtime/Clock.ts";
 import { freePort } from "../../../test/lab/stage/freePort.ts";
 import { loopbackOnly } from "../../../test/lab/stage/loopbackOnly.ts";
@@ -16,10 +16,6 @@ import type { BenchServer } from "../server/openServer.ts";
 
 /** Milliseconds between polls of the fake network. */
 const lookEvery = 2;
-
-interface Lease extends KubeObject {
-  readonly spec: { readonly holderIdentity?: string };
-}
 
 /** How many agents start at once: the machine has few CPUs. */
 const starting = 10;
@@ -86,7 +82,7 @@ export class ConnectScene {
     return eventually("an agent leads", 30_000, async () => {
       const options = { signal: AbortSignal.timeout(10_000) };
       const { spec } = await this.#server.api.get<Lease>(peersObjects.lease, options);
-      const holder = spec.holderIdentity?.split("/")[1];
+      const holder = spec?.holderIdentity?.split("/")[1];
       return this.#validators.find(({ pod }) => pod === holder);
     });
   }

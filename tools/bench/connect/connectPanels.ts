@@ -13,8 +13,17 @@ export function connectPanels(figures: readonly Figure[]): readonly LinePanel[] 
       .map(({ at = 0, values }) => ({ x: at, y: summarize(values)[pick] })),
   });
   const whole = "change to connected";
+  const leaderless = `${whole}, leader killed`;
   return [
-    { title: "From a change to connections, s", lines: [line("median", whole), line("p99", whole, "p99")] },
+    {
+      title: "From a change to connections, s",
+      lines: [
+        line("median", whole),
+        line("p99", whole, "p99"),
+        line("median, no leader", leaderless),
+        line("p99, no leader", leaderless, "p99"),
+      ],
+    },
     {
       title: "Where the time goes, s, medians",
       lines: Object.keys(stages).map((stage) => line(stage, stage)),

@@ -31,7 +31,7 @@ interface ConnectSettings {
   readonly before: string | undefined;
 }
 
-/** Numbers of validators with agents. Leader faults and the earlier agent are measured with `usual`. */
+/** Numbers of validators with agents. `usual` gets every leader fault and the earlier agent. */
 const [usual, others] = [20, [3, 100, 300]];
 
 /** The median and p99 that the contract promises with `usual` validators, in seconds. */
@@ -56,7 +56,7 @@ export async function measureConnect(
   say: (line: string) => void,
 ): Promise<readonly Figure[]> {
   const { before, rounds } = settings;
-  const { undisturbed } = leaderFaults;
+  const { undisturbed, "leader killed": killed } = leaderFaults;
   const today = { name: "agent", bundle: "dist/agent.js" };
   const contenders: Contender[] = [{ ...today, validators: usual, rounds, faults: leaderFaults }];
   // Inject no leader faults for an earlier agent: some versions wait for a leader forever.
@@ -69,7 +69,7 @@ export async function measureConnect(
       faults: { undisturbed },
     });
   for (const validators of others)
-    contenders.push({ ...today, validators, rounds: 1, faults: { undisturbed } });
+    contenders.push({ ...today, validators, rounds: 1, faults: { undisturbed, "leader killed": killed } });
   const figures: Figure[] = [];
   for (const contender of contenders) {
     const taken = new Map<string, (readonly Connected[])[]>();

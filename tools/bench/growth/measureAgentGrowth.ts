@@ -1,14 +1,12 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
-import { makeValidator } from "../../../test/agent/apply/makeValidator.ts";
-import { freePort } from "../../../test/lab/stage/freePort.ts";
+import type { Lease } from "../../../lib/kube/election/Lease.ts";
+import type { ConfigMap } from "../../../lib/kube/KubeObject.ts";
 import { peersObjects } from "../../../test/lab/peersObjects.ts";
 import { eventually } from "../../../test/lab/eventually.ts";
-import { measureRest, type Rest } from "../agent/measureRest.ts";
-import { agentProgram } from "../agent/programs.ts";
-import { SwapScene } from "../agent/SwapScene.ts";
+import { measureAgentRest } from "../agent/measureAgentRest.ts";
+import type { Rest } from "../agent/measureRest.ts";
 import { type BenchServer, openServer } from "../server/openServer.ts";
 
 export interface GrowthSettings {
@@ -18,8 +16,8 @@ export interface GrowthSettings {
   readonly loadSeconds: number;
 }
 
-/** How long idle CPU time is measured. */
-const restSeconds = 15;
+/** How long idle CPU time is measured: one whole discovery interval. */
+const restSeconds = 30;
 
 export interface AgentGrowth {
   readonly validators: number;
@@ -28,10 +26,6 @@ export interface AgentGrowth {
   readonly follower: readonly Rest[];
   /** Bytes of the ConfigMap's values, as published. */
   readonly document: number;
-}
-
-interface ConfigMap extends KubeObject {
-  readonly data?: Readonly<Record<string, string>>;
 }
 
 /** Measures a leader and a follower with a healthy Core, on a kube-apiserver with a growing number of validators. */
@@ -71,32 +65,23 @@ async function oneRound(
   directory: string,
   validators: number,
 ): Promise<{ readonly leader: Rest; readonly follower: Rest }> {
-  // The API server's validator addresses differ from the scene's: extra Cores cover the last addresses.
-  const scene = await SwapScene.open(directory, validators, Math.ceil(validators / 40) + 1);
-  const { kubeconfig } = server;
-  const shared = { kubeconfig, directory, coreUrl: scene.url, maxDialedPeers: 8 };
-  const programs: Awaited<ReturnType<typeof agentProgram>>[] = [];
-  const start = async (index: number): Promise<() => Promise<Rest>> => {
-    const healthPort = await freePort();
-    const program = await agentProgram({ ...shared, ...makeValidator(index), healthPort });
-    programs.push(program);
-    const url = `http://127.0.0.1:${healthPort}/readyz`;
-    const ready = await program.ready(url);
-    return async () => ({ ...(await measureRest(program, url, restSeconds)), ready });
-  };
-  try {
-    const leader = await start(1);
-    await eventually("the list is published", 90_000, async () => {
-      const { data } = await readList(server);
-      return data?.["peer_count"] === String(validators);
-    });
-    const follower = await start(2);
-    const [one, other] = await Promise.all([leader(), follower()]);
-    return { leader: one, follower: other };
-  } finally {
-    for (const program of programs) await program.stop();
-    await scene.close();
-  }
+  const settings = { restSeconds, validators, maxDialedPeers: 8 };
+  // In a small fleet the follower is a candidate, too: the leader must hold the Lease from before its start to its end.
+  const following = published(server, validators).then(() =>
+    measureAgentRest(settings, server, join(directory, "follower"), "follower"),
+  );
+  const leading = measureAgentRest(settings, server, join(directory, "leader"), "leader", following);
+  await Promise.allSettled([leading, following]);
+  return { leader: await leading, follower: await following };
+}
+
+async function published(server: BenchServer, validators: number): Promise<void> {
+  await eventually("an agent leads, and the list is complete", 90_000, async () => {
+    const { spec } = await server.api.get<Lease>(peersObjects.lease, { signal: AbortSignal.timeout(10_000) });
+    return (
+      Boolean(spec?.holderIdentity) && (await readList(server)).data?.["peer_count"] === String(validators)
+    );
+  });
 }
 
 async function readList({ api }: BenchServer): Promise<ConfigMap> {
