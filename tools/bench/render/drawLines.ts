@@ -35,15 +35,15 @@ export class LogScale {
     return this.#start + (Math.log10(value) - this.#low) * this.#perDecade;
   }
 
-  /** 1, 2 and 5 times each power of ten in range, or only the powers if there are four or more. */
+  /** Four or more powers of ten; or else 1, 2 and 5 times each; or, in a narrow range, every multiple. */
   ticks(): readonly number[] {
     const powers: number[] = [];
     for (let power = Math.floor(this.#low); 10 ** power <= this.most; power += 1) powers.push(10 ** power);
     const within = (value: number): boolean => value >= this.least && value <= this.most;
-    const inside = powers.filter(within);
-    return inside.length >= 4
-      ? inside
-      : powers.flatMap((power) => [power, 2 * power, 5 * power]).filter(within);
+    const times = (...factors: number[]): number[] =>
+      powers.flatMap((power) => factors.map((factor) => factor * power)).filter(within);
+    if (times(1).length >= 4) return times(1);
+    return times(1, 2, 5).length >= 2 ? times(1, 2, 5) : times(1, 2, 3, 4, 5, 6, 7, 8, 9);
   }
 }
 

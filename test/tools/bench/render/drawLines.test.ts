@@ -47,6 +47,7 @@ it("a limit is on the chart although no value comes near it", () => {
 });
 
 it("ticks are 1, 2 and 5 times the powers of ten, or the powers alone where there are many", () => {
+  assert.deepEqual(new LogScale(1.2, 4.8, 0, 1).ticks(), [2, 3, 4], "one mark alone shows no scale");
   assert.deepEqual(new LogScale(3, 60, 0, 1).ticks(), [5, 10, 20, 50]);
   assert.deepEqual(new LogScale(1, 10_000, 0, 1).ticks(), [1, 10, 100, 1000, 10_000]);
 });
