@@ -36,6 +36,16 @@ function spent(
   return ((to.get(resource)?.bytes ?? 0) - (from.get(resource)?.bytes ?? 0)) / milliseconds;
 }
 
+/**
+ * When to start counting requests: halfway between two renewals, which are 5 s apart. A window that starts near one,
+ * or lasts a moment longer than `seconds`, can hold a periodic request once too often.
+ */
+function countingStart(earlier: readonly AuditedRequest[], leader: string | undefined): number {
+  const renewal = earlier.findLast(({ pod, resource }) => pod === leader && resource === "leases");
+  assert.ok(renewal, "the leader has renewed the Lease");
+  return renewal.at + 2_500;
+}
+
 describe("the load of agents on the API server", { skip: control.skip, timeout: 600_000 }, () => {
   let scene: AgentsOnServer;
   let audit: AuditLog;
@@ -79,17 +89,20 @@ describe("the load of agents on the API server", { skip: control.skip, timeout: 
     const start = await readServerMetrics(control);
     const linkBytes = link.received;
     const began = performance.now();
-    await audit.read();
+    const earlier = await audit.read();
+    const from = countingStart(earlier, leader);
+    const to = from + seconds * 1_000;
     let oldest = 0;
-    while (performance.now() < began + seconds * 1_000) {
+    while (performance.now() < began + seconds * 1_000 || Date.now() < to) {
       await pass(250);
       oldest = Math.max(oldest, ...scene.agents.map((agent) => agent.pictureAge()));
     }
     const pods = scene.agents.map(({ identity }) => identity.split("/")[1]);
-    const requests = await audit.read();
+    const requests = [...earlier, ...(await audit.read())].filter(({ at }) => at >= from && at < to);
+    const periods = seconds / 30;
     const asked = requests.filter(({ pod }) => pods.includes(pod));
     const linked = {
-      requests: requests.filter(({ user }) => user === link.user).length,
+      requests: requests.filter(({ user }) => user === link.user).length / periods,
       bytes: link.received - linkBytes,
     };
     const standing = new Set(pods.slice(0, candidates).filter((pod) => pod !== leader));
@@ -97,7 +110,7 @@ describe("the load of agents on the API server", { skip: control.skip, timeout: 
     const end = await readServerMetrics(control);
     const lasted = performance.now() - began;
     const share = 30_000 / lasted;
-    const count = (keep: (request: AuditedRequest) => boolean): number => asked.filter(keep).length * share;
+    const count = (keep: (request: AuditedRequest) => boolean): number => asked.filter(keep).length / periods;
     const each = (some: ReadonlySet<string | undefined>, resource?: string): number =>
       count((request) => some.has(request.pod) && (resource ?? request.resource) === request.resource) /
       some.size;
@@ -122,7 +135,7 @@ describe("the load of agents on the API server", { skip: control.skip, timeout: 
     t.diagnostic(`total: ${bytes.toFixed(0)} B by agent`);
     t.diagnostic(`total: ${otherBytes.toFixed(0)} B to an agent that does not stand`);
     t.diagnostic(
-      `a linked cluster: ${(linked.requests * share).toFixed(2)} requests and ${(linked.bytes * share).toFixed(0)} B in 30 s`,
+      `a linked cluster: ${linked.requests.toFixed(2)} requests and ${(linked.bytes * share).toFixed(0)} B in 30 s`,
     );
     t.diagnostic(`the oldest picture meanwhile: ${(oldest / 1_000).toFixed(1)} s`);
     assert.ok(oldest <= 30_500, `a picture was ${oldest} ms old`);
@@ -131,10 +144,13 @@ describe("the load of agents on the API server", { skip: control.skip, timeout: 
     assert.equal(each(standing, "configmaps") + each(waiting, "configmaps"), 0);
     // An agent that does not stand has no watch of the Lease and reads it once a minute.
     assert.ok(other <= (isLong ? 3 : 3.25), `${other} requests of another`);
-    assert.ok(leading <= 2.05 + 6.5 + 0.5, `${leading} requests of the leader, of which it renews six times`);
+    assert.ok(
+      leading <= 2.05 + 6 + 1,
+      `${leading} requests of the leader, with six renewals and a watch of the list`,
+    );
     assert.ok(otherBytes <= (isLong ? 600 : 900), `${otherBytes} bytes to another`);
     assert.ok(bytes <= 4_096, `${bytes} bytes`);
-    assert.ok(linked.requests * share <= 1, `${linked.requests} requests of a linked cluster`);
+    assert.ok(linked.requests <= 1, `${linked.requests} requests of a linked cluster`);
     assert.ok(linked.bytes * share <= 2_048, `${linked.bytes} bytes to a linked cluster`);
   });
 });

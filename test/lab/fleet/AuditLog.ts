@@ -17,6 +17,8 @@ interface AuditEvent {
 
 /** A request in the API server's audit log. */
 export interface AuditedRequest {
+  /** When the server received it, in milliseconds since 1970. */
+  readonly at: number;
   readonly verb: string;
   readonly resource: string;
   /** The object's name. For a list or watch, the name that it selects. */
@@ -55,8 +57,9 @@ export class AuditLog {
   }
 }
 
-function requestOf({ verb, user, objectRef }: AuditEvent): AuditedRequest {
+function requestOf({ verb, user, objectRef, requestReceivedTimestamp }: AuditEvent): AuditedRequest {
   return {
+    at: Date.parse(requestReceivedTimestamp),
     verb,
     resource: objectRef?.resource ?? "",
     name: objectRef?.name ?? "",
