@@ -6,8 +6,8 @@ import { runCommand } from "../lab/runCommand.ts";
 
 export interface Release {
   readonly commit: string;
-  /** The value that turns on cert-manager. */
-  readonly certManager: string;
+  /** The value that turns on cert-manager. Absent if an earlier release already tests the same value and objects. */
+  readonly certManager?: string;
   /** It can follow other clusters. */
   readonly links: boolean;
   /** Its chart installs only with a registry. */
@@ -18,6 +18,7 @@ export interface Release {
 export const releases: readonly Release[] = [
   { commit: "0eaf7cd", certManager: "webhook.certManager.enabled=true", links: false, needsRegistry: false },
   { commit: "d31ee33", certManager: "webhook.tls.source=cert-manager", links: true, needsRegistry: true },
+  { commit: "aad228b", links: true, needsRegistry: true },
 ];
 
 /** The chart and the bundles of one version. */
@@ -32,7 +33,8 @@ const root = fileURLToPath(new URL("../..", import.meta.url));
 
 interface Package {
   readonly version: string;
-  readonly dependencies: Readonly<Record<string, string>>;
+  /** Absent since 0.2.0, which bundles its libraries from devDependencies. */
+  readonly dependencies?: Readonly<Record<string, string>>;
   readonly devDependencies: Readonly<Record<string, string>>;
 }
 
@@ -58,7 +60,10 @@ export async function currentBuild(): Promise<Build> {
 /** Borrows this tree's packages while they are the versions that the release pins, so that it builds offline. */
 async function providePackages(source: string): Promise<void> {
   const { dependencies, devDependencies } = await readPackage(source);
-  const pinned = Object.entries({ ...dependencies, esbuild: devDependencies["esbuild"] });
+  const pinned = Object.entries({
+    ...(dependencies ?? devDependencies),
+    esbuild: devDependencies["esbuild"],
+  });
   const installed = await Promise.all(
     pinned.map(([name]) => readPackage(join(root, "node_modules", name)).catch(() => undefined)),
   );

@@ -44,10 +44,10 @@ async function link({ control, plane }: UpgradeScene, { dist }: Build): Promise<
 async function upgradeStory(scene: UpgradeScene, release: Release, certManager: boolean): Promise<void> {
   const { fleet, installation } = scene;
   const [old, next] = [await releasedBuild(release.commit), await target()];
-  const hasLink = release.links && certManager;
+  const hasLink = release.links && (certManager || !release.certManager);
   const values = [
     ...(release.needsRegistry ? ["global.imageRegistry=registry.example"] : []),
-    ...(certManager ? [release.certManager] : []),
+    ...(certManager && release.certManager ? [release.certManager] : []),
     ...(hasLink ? ["provisioner.linkedClusters={east}"] : []),
   ];
   let stored: unknown;
@@ -109,7 +109,7 @@ async function readCleanup(): Promise<string> {
 // Each story has its own API server, and mostly waits.
 describe("earlier releases", { concurrency: 2 }, () => {
   for (const release of releases)
-    for (const certManager of [false, true])
+    for (const certManager of release.certManager ? [false, true] : [false])
       it(
         `upgrades ${release.commit} with ${certManager ? "cert-manager" : "default values"}`,
         { timeout },

@@ -10,8 +10,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: webhook
 spec:
   podSelector:
@@ -43,8 +43,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: webhook
 spec:
   maxUnavailable: 1
@@ -66,8 +66,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
 automountServiceAccountToken: false
 
 ---
@@ -82,8 +82,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: static-peers
 data:
   staticPeers: ""
@@ -100,8 +100,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: agent
 rules:
   # Find validators.
@@ -133,8 +133,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: agent
 rules:
   # Report on its own pod.
@@ -153,8 +153,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: viewer
 rules:
   # Find releases.
@@ -206,8 +206,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: webhook
 rules:
   # Report pods without an agent.
@@ -233,8 +233,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: webhook
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -256,8 +256,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: agent
 rules:
   # Publish the list as leader.
@@ -287,8 +287,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: webhook
 rules:
 
@@ -303,8 +303,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: webhook
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -326,8 +326,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: webhook
 spec:
   type: ClusterIP
@@ -356,8 +356,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: webhook
 spec:
   replicas: 2
@@ -398,7 +398,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: webhook
-          image: registry.example/stellar-peer-discovery/webhook:0.2.0
+          image: registry.example/stellar-peer-discovery/webhook:0.3.0
           imagePullPolicy: IfNotPresent
           env:
             - name: POD_NAME
@@ -461,7 +461,7 @@ spec:
             - name: AGENT_EVENTS_ROLE
               value: "stellar-peer-discovery-agent-events"
             - name: AGENT_IMAGE
-              value: "registry.example/stellar-peer-discovery/agent:0.2.0"
+              value: "registry.example/stellar-peer-discovery/agent:0.3.0"
             - name: AGENT_IMAGE_PULL_POLICY
               value: "IfNotPresent"
             - name: AGENT_CPU_REQUEST
@@ -590,8 +590,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: webhook
   annotations:
     cert-manager.io/inject-ca-from: stellar-system/stellar-peer-discovery
@@ -660,8 +660,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: webhook
 spec:
   secretName: stellar-peer-discovery-tls
@@ -692,8 +692,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: fencing
 spec:
   failurePolicy: Fail
@@ -839,8 +839,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: fencing
 spec:
   failurePolicy: Fail
@@ -947,8 +947,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: fencing
 spec:
   failurePolicy: Ignore
@@ -1007,8 +1007,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: fencing
   annotations:
     helm.sh/resource-policy: keep
@@ -1040,8 +1040,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: fencing
 spec:
   failurePolicy: Fail
@@ -1092,8 +1092,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: fencing
 spec:
   failurePolicy: Fail
@@ -1160,8 +1160,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: fencing
 spec:
   policyName: stellar-peer-discovery-peers
@@ -1185,8 +1185,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: fencing
 spec:
   policyName: stellar-peer-discovery-lease
@@ -1206,8 +1206,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: fencing
 spec:
   policyName: stellar-peer-discovery-events
@@ -1237,8 +1237,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: fencing
   annotations:
     helm.sh/resource-policy: keep
@@ -1262,8 +1262,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: fencing
 spec:
   policyName: stellar-peer-discovery-links
@@ -1283,8 +1283,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: fencing
 spec:
   policyName: stellar-peer-discovery-creations
@@ -1301,8 +1301,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: test
   annotations:
     helm.sh/hook: test
@@ -1322,7 +1322,7 @@ spec:
       type: RuntimeDefault
   containers:
     - name: test
-      image: registry.example/stellar-peer-discovery/webhook:0.2.0
+      image: registry.example/stellar-peer-discovery/webhook:0.3.0
       imagePullPolicy: IfNotPresent
       command:
         - node

@@ -10,8 +10,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: webhook
 spec:
   podSelector:
@@ -43,8 +43,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: webhook
 spec:
   maxUnavailable: 1
@@ -66,8 +66,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
 automountServiceAccountToken: false
 
 ---
@@ -82,8 +82,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: static-peers
 data:
   staticPeers: ""
@@ -100,8 +100,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: agent
 rules:
   # Find validators.
@@ -133,8 +133,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: agent
 rules:
   # Report on its own pod.
@@ -153,8 +153,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: viewer
 rules:
   # Find releases.
@@ -206,8 +206,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: webhook
 rules:
   # Report pods without an agent.
@@ -277,8 +277,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: webhook
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -300,8 +300,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: agent
 rules:
   # Publish the list as leader.
@@ -331,8 +331,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: agent
 rules:
   # Publish the list as leader.
@@ -362,8 +362,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: webhook
 rules:
   # Create missing Leases.
@@ -396,8 +396,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: webhook
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -419,8 +419,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: webhook
 spec:
   type: ClusterIP
@@ -449,8 +449,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: webhook
 spec:
   replicas: 2
@@ -491,7 +491,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: webhook
-          image: registry.example/stellar-peer-discovery/webhook:0.2.0
+          image: registry.example/stellar-peer-discovery/webhook:0.3.0
           imagePullPolicy: IfNotPresent
           env:
             - name: POD_NAME
@@ -554,7 +554,7 @@ spec:
             - name: AGENT_EVENTS_ROLE
               value: "stellar-peer-discovery-agent-events"
             - name: AGENT_IMAGE
-              value: "registry.example/stellar-peer-discovery/agent:0.2.0"
+              value: "registry.example/stellar-peer-discovery/agent:0.3.0"
             - name: AGENT_IMAGE_PULL_POLICY
               value: "IfNotPresent"
             - name: AGENT_CPU_REQUEST
@@ -683,8 +683,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: webhook
   annotations:
     cert-manager.io/inject-ca-from: stellar-system/stellar-peer-discovery
@@ -753,8 +753,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: webhook
 spec:
   isCA: true
@@ -785,8 +785,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: webhook
 spec:
   secretName: stellar-peer-discovery-tls
@@ -821,8 +821,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: webhook
 spec:
   selfSigned: {}
@@ -838,8 +838,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: webhook
 spec:
   ca:
@@ -857,8 +857,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: fencing
 spec:
   failurePolicy: Fail
@@ -1004,8 +1004,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: fencing
 spec:
   failurePolicy: Fail
@@ -1112,8 +1112,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: fencing
 spec:
   failurePolicy: Ignore
@@ -1172,8 +1172,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: fencing
   annotations:
     helm.sh/resource-policy: keep
@@ -1205,8 +1205,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: fencing
 spec:
   failurePolicy: Fail
@@ -1257,8 +1257,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: fencing
 spec:
   failurePolicy: Fail
@@ -1325,8 +1325,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: fencing
 spec:
   failurePolicy: Fail
@@ -1390,8 +1390,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: fencing
 spec:
   policyName: stellar-peer-discovery-peers
@@ -1415,8 +1415,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: fencing
 spec:
   policyName: stellar-peer-discovery-lease
@@ -1436,8 +1436,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: fencing
 spec:
   policyName: stellar-peer-discovery-events
@@ -1467,8 +1467,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: fencing
   annotations:
     helm.sh/resource-policy: keep
@@ -1492,8 +1492,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: fencing
 spec:
   policyName: stellar-peer-discovery-links
@@ -1513,8 +1513,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: fencing
 spec:
   policyName: stellar-peer-discovery-creations
@@ -1530,8 +1530,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: fencing
 spec:
   policyName: stellar-peer-discovery-bindings
@@ -1548,8 +1548,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: test
   annotations:
     helm.sh/hook: test
@@ -1569,7 +1569,7 @@ spec:
       type: RuntimeDefault
   containers:
     - name: test
-      image: registry.example/stellar-peer-discovery/webhook:0.2.0
+      image: registry.example/stellar-peer-discovery/webhook:0.3.0
       imagePullPolicy: IfNotPresent
       command:
         - node

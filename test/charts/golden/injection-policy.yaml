@@ -10,8 +10,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: webhook
 spec:
   podSelector:
@@ -41,8 +41,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: webhook
 spec:
   maxUnavailable: 1
@@ -64,8 +64,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
 automountServiceAccountToken: false
 
 ---
@@ -80,12 +80,12 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: injection
 data:
-  VERSION: "0.2.0"
-  AGENT_IMAGE: "registry.example/stellar-peer-discovery/agent:0.2.0"
+  VERSION: "0.3.0"
+  AGENT_IMAGE: "registry.example/stellar-peer-discovery/agent:0.3.0"
   AGENT_IMAGE_PULL_POLICY: "IfNotPresent"
   AGENT_CPU_REQUEST: "10m"
   AGENT_CPU_LIMIT: "100m"
@@ -123,8 +123,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: static-peers
 data:
   staticPeers: ""
@@ -141,8 +141,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: agent
 rules:
   # Find validators.
@@ -174,8 +174,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: agent
 rules:
   # Report on its own pod.
@@ -194,8 +194,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: viewer
 rules:
   # Find releases.
@@ -256,8 +256,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: webhook
 rules:
   # Report pods without an agent.
@@ -327,8 +327,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: webhook
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -350,8 +350,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: agent
 rules:
   # Publish the list as leader.
@@ -381,8 +381,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: agent
 rules:
   # Publish the list as leader.
@@ -412,8 +412,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: webhook
 rules:
   # With injection policy: write LimitRanges and quotas into its parameter.
@@ -451,8 +451,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: webhook
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -474,8 +474,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: webhook
 spec:
   replicas: 2
@@ -516,7 +516,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: webhook
-          image: registry.example/stellar-peer-discovery/webhook:0.2.0
+          image: registry.example/stellar-peer-discovery/webhook:0.3.0
           imagePullPolicy: IfNotPresent
           env:
             - name: POD_NAME
@@ -579,7 +579,7 @@ spec:
             - name: AGENT_EVENTS_ROLE
               value: "peers-agent-events"
             - name: AGENT_IMAGE
-              value: "registry.example/stellar-peer-discovery/agent:0.2.0"
+              value: "registry.example/stellar-peer-discovery/agent:0.3.0"
             - name: AGENT_IMAGE_PULL_POLICY
               value: "IfNotPresent"
             - name: AGENT_CPU_REQUEST
@@ -695,8 +695,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: injection
 spec:
   failurePolicy: Ignore
@@ -1111,8 +1111,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: fencing
   annotations:
     helm.sh/resource-policy: keep
@@ -1146,8 +1146,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: injection
 spec:
   policyName: peers
@@ -1166,8 +1166,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: fencing
   annotations:
     helm.sh/resource-policy: keep
@@ -1192,8 +1192,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: fencing
 spec:
   failurePolicy: Fail
@@ -1339,8 +1339,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: fencing
 spec:
   failurePolicy: Fail
@@ -1447,8 +1447,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: fencing
 spec:
   failurePolicy: Ignore
@@ -1507,8 +1507,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: fencing
   annotations:
     helm.sh/resource-policy: keep
@@ -1540,8 +1540,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: injection
 spec:
   failurePolicy: Ignore
@@ -1967,8 +1967,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: fencing
 spec:
   failurePolicy: Fail
@@ -2019,8 +2019,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: fencing
   annotations:
     helm.sh/resource-policy: keep
@@ -2052,8 +2052,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: fencing
 spec:
   failurePolicy: Fail
@@ -2104,8 +2104,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: fencing
 spec:
   failurePolicy: Fail
@@ -2172,8 +2172,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: fencing
 spec:
   failurePolicy: Fail
@@ -2237,8 +2237,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: fencing
 spec:
   policyName: peers-peers
@@ -2262,8 +2262,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: fencing
 spec:
   policyName: peers-lease
@@ -2283,8 +2283,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: fencing
 spec:
   policyName: peers-events
@@ -2314,8 +2314,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: fencing
   annotations:
     helm.sh/resource-policy: keep
@@ -2339,8 +2339,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: injection
 spec:
   policyName: peers-injection
@@ -2360,8 +2360,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: fencing
 spec:
   policyName: peers-parameter
@@ -2377,8 +2377,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: fencing
   annotations:
     helm.sh/resource-policy: keep
@@ -2402,8 +2402,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: fencing
 spec:
   policyName: peers-links
@@ -2423,8 +2423,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: fencing
 spec:
   policyName: peers-creations
@@ -2440,8 +2440,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: fencing
 spec:
   policyName: peers-bindings

@@ -10,8 +10,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: webhook
 spec:
   podSelector:
@@ -43,8 +43,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
 automountServiceAccountToken: false
 
 ---
@@ -59,8 +59,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: static-peers
 data:
   staticPeers: ""
@@ -77,8 +77,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: agent
 rules:
   # Find validators.
@@ -110,8 +110,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: agent
 rules:
   # Report on its own pod.
@@ -130,8 +130,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: viewer
 rules:
   # Find releases.
@@ -183,8 +183,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: webhook
 rules:
   # With webhook.tls.source own: write its caBundle.
@@ -259,8 +259,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: webhook
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -282,8 +282,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: agent
 rules:
   # Publish the list as leader.
@@ -313,8 +313,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: agent
 rules:
   # Publish the list as leader.
@@ -344,8 +344,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: webhook
 rules:
   # With webhook.tls.source own: create the CA.
@@ -387,8 +387,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: webhook
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -410,8 +410,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: webhook
 spec:
   type: ClusterIP
@@ -440,8 +440,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: webhook
 spec:
   replicas: 1
@@ -482,7 +482,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: webhook
-          image: registry.example/stellar-peer-discovery/webhook:0.2.0
+          image: registry.example/stellar-peer-discovery/webhook:0.3.0
           imagePullPolicy: IfNotPresent
           env:
             - name: POD_NAME
@@ -545,7 +545,7 @@ spec:
             - name: AGENT_EVENTS_ROLE
               value: "stellar-peer-discovery-agent-events"
             - name: AGENT_IMAGE
-              value: "registry.example/stellar-peer-discovery/agent:0.2.0"
+              value: "registry.example/stellar-peer-discovery/agent:0.3.0"
             - name: AGENT_IMAGE_PULL_POLICY
               value: "IfNotPresent"
             - name: AGENT_CPU_REQUEST
@@ -666,8 +666,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: webhook
 webhooks:
   - name: inject.peer-discovery.stellar.org
@@ -735,8 +735,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: fencing
 spec:
   failurePolicy: Fail
@@ -882,8 +882,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: fencing
 spec:
   failurePolicy: Fail
@@ -990,8 +990,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: fencing
 spec:
   failurePolicy: Ignore
@@ -1050,8 +1050,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: fencing
   annotations:
     helm.sh/resource-policy: keep
@@ -1083,8 +1083,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: fencing
 spec:
   failurePolicy: Fail
@@ -1135,8 +1135,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: fencing
 spec:
   failurePolicy: Fail
@@ -1203,8 +1203,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: fencing
 spec:
   failurePolicy: Fail
@@ -1268,8 +1268,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: fencing
 spec:
   policyName: stellar-peer-discovery-peers
@@ -1293,8 +1293,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: fencing
 spec:
   policyName: stellar-peer-discovery-lease
@@ -1314,8 +1314,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: fencing
 spec:
   policyName: stellar-peer-discovery-events
@@ -1345,8 +1345,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: fencing
   annotations:
     helm.sh/resource-policy: keep
@@ -1370,8 +1370,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: fencing
 spec:
   policyName: stellar-peer-discovery-links
@@ -1391,8 +1391,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: fencing
 spec:
   policyName: stellar-peer-discovery-creations
@@ -1408,8 +1408,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: fencing
 spec:
   policyName: stellar-peer-discovery-bindings
@@ -1426,8 +1426,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: test
   annotations:
     helm.sh/hook: test
@@ -1447,7 +1447,7 @@ spec:
       type: RuntimeDefault
   containers:
     - name: test
-      image: registry.example/stellar-peer-discovery/webhook:0.2.0
+      image: registry.example/stellar-peer-discovery/webhook:0.3.0
       imagePullPolicy: IfNotPresent
       command:
         - node

@@ -10,8 +10,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: webhook
 spec:
   podSelector:
@@ -43,8 +43,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: webhook
 spec:
   maxUnavailable: 1
@@ -66,8 +66,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
 automountServiceAccountToken: false
 
 ---
@@ -82,8 +82,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: static-peers
 data:
   staticPeers: ""
@@ -100,8 +100,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: agent
 rules:
   # Find validators.
@@ -133,8 +133,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: agent
 rules:
   # Report on its own pod.
@@ -153,8 +153,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: viewer
 rules:
   # Find releases.
@@ -206,8 +206,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: webhook
 rules:
   # With webhook.tls.source own: write its caBundle.
@@ -282,8 +282,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: webhook
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -305,8 +305,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: agent
 rules:
   # Publish the list as leader.
@@ -336,8 +336,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: agent
 rules:
   # Publish the list as leader.
@@ -367,8 +367,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: webhook
 rules:
   # With webhook.tls.source own: create the CA.
@@ -410,8 +410,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: webhook
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -433,8 +433,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: webhook
 spec:
   type: ClusterIP
@@ -463,8 +463,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: webhook
 spec:
   replicas: 2
@@ -505,7 +505,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: webhook
-          image: registry.example/stellar-peer-discovery/webhook:0.2.0
+          image: registry.example/stellar-peer-discovery/webhook:0.3.0
           imagePullPolicy: IfNotPresent
           env:
             - name: POD_NAME
@@ -568,7 +568,7 @@ spec:
             - name: AGENT_EVENTS_ROLE
               value: "stellar-peer-discovery-agent-events"
             - name: AGENT_IMAGE
-              value: "registry.example/stellar-peer-discovery/agent:0.2.0"
+              value: "registry.example/stellar-peer-discovery/agent:0.3.0"
             - name: AGENT_IMAGE_PULL_POLICY
               value: "IfNotPresent"
             - name: AGENT_CPU_REQUEST
@@ -689,8 +689,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: webhook
 webhooks:
   - name: inject.peer-discovery.stellar.org
@@ -758,8 +758,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: fencing
 spec:
   failurePolicy: Fail
@@ -905,8 +905,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: fencing
 spec:
   failurePolicy: Fail
@@ -1013,8 +1013,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: fencing
 spec:
   failurePolicy: Ignore
@@ -1073,8 +1073,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: fencing
   annotations:
     helm.sh/resource-policy: keep
@@ -1106,8 +1106,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: fencing
 spec:
   failurePolicy: Fail
@@ -1158,8 +1158,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: fencing
 spec:
   failurePolicy: Fail
@@ -1226,8 +1226,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: fencing
 spec:
   failurePolicy: Fail
@@ -1291,8 +1291,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: fencing
 spec:
   policyName: stellar-peer-discovery-peers
@@ -1316,8 +1316,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: fencing
 spec:
   policyName: stellar-peer-discovery-lease
@@ -1337,8 +1337,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: fencing
 spec:
   policyName: stellar-peer-discovery-events
@@ -1368,8 +1368,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: fencing
   annotations:
     helm.sh/resource-policy: keep
@@ -1393,8 +1393,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: fencing
 spec:
   policyName: stellar-peer-discovery-links
@@ -1414,8 +1414,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: fencing
 spec:
   policyName: stellar-peer-discovery-creations
@@ -1431,8 +1431,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: fencing
 spec:
   policyName: stellar-peer-discovery-bindings
@@ -1449,8 +1449,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: stellar-peer-discovery-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: stellar-peer-discovery-0.3.0
     app.kubernetes.io/component: test
   annotations:
     helm.sh/hook: test
@@ -1470,7 +1470,7 @@ spec:
       type: RuntimeDefault
   containers:
     - name: test
-      image: registry.example/stellar-peer-discovery/webhook:0.2.0
+      image: registry.example/stellar-peer-discovery/webhook:0.3.0
       imagePullPolicy: IfNotPresent
       command:
         - node
