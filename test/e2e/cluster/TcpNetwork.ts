@@ -261,7 +261,7 @@ export class TcpNetwork implements CoreNetwork {
     this.#pending.delete(address);
     const other = new CoreModel({ clock, network: new FakeNetwork(), name, address, passphrase });
     const at = clock.monotonic();
-    const link: Link = { other, address, direction, begunAt: at, authenticatedAt: at, socket };
+    const link: Link = { other, address, direction, begunAt: at, authenticatedAt: at, dead: false, socket };
     this.#links.add(link);
     this.#report();
     socket.once("close", () => {

@@ -1,5 +1,5 @@
 import type { CoreModel } from "./CoreModel.ts";
-import type { Links } from "./Overlay.ts";
+import type { Links } from "./Links.ts";
 import type { Timeline } from "./Timeline.ts";
 
 const interval = 5_000;

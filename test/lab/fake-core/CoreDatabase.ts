@@ -2,8 +2,9 @@ import type { Random } from "../../../lib/runtime/Random.ts";
 
 /**
  * `inbound`: a caller, or an address from /connect that never answered. `outbound`: it has answered Core's own dial.
+ * `preferred`: an address in PREFERRED_PEERS.
  */
-export type PeerType = "inbound" | "outbound";
+export type PeerType = "inbound" | "outbound" | "preferred";
 
 interface PeerRecord {
   type: PeerType;
@@ -58,7 +59,12 @@ class PeerTable {
   /** The peer sent HELLO on a connection of this direction. */
   heard(address: string, type: PeerType, now: number): void {
     const record = this.#record(address, now);
-    if (type === "outbound") record.type = type;
+    if (type !== "inbound") record.type = type;
+  }
+
+  /** The address is in Core's configuration, and Core has just started. */
+  configure(address: string, type: PeerType, now: number): void {
+    this.#records.set(address, { type, failures: 0, nextAttempt: now });
   }
 
   /** The addresses that Core may dial now, oldest entry first. */

@@ -1,7 +1,7 @@
 import type { Clock } from "../../../lib/runtime/Clock.ts";
 import { answerCommand, type FakeAnswer } from "./answerCommand.ts";
 import { CoreDatabase } from "./CoreDatabase.ts";
-import type { CoreNetwork } from "./CoreNetwork.ts";
+import type { CoreNetwork, FakeConnection } from "./CoreNetwork.ts";
 import { type CoreTraits, coreTraits, type CoreVersion } from "./CoreVersion.ts";
 import { Tracking } from "./Tracking.ts";
 
@@ -36,6 +36,16 @@ export interface CoreModelOptions {
   readonly outboundSlots?: number;
   /** MAX_ADDITIONAL_PEER_CONNECTIONS. */
   readonly inboundSlots?: number;
+  /** KNOWN_PEERS, as `ip:port`. */
+  readonly knownPeers?: readonly string[];
+  /** PREFERRED_PEERS, as `ip:port`. Core adds the ADDRESS of each validator of its home domain (Config.cpp:808). */
+  readonly preferredPeers?: readonly string[];
+  /** PREFERRED_PEER_KEYS. */
+  readonly preferredKeys?: readonly string[];
+  /** PREFERRED_PEERS_ONLY. */
+  readonly preferredOnly?: boolean;
+  /** It never dials by itself, like a public peer that has no route into the cluster. */
+  readonly passive?: boolean;
   /** False: it follows the network and is in no quorum set. */
   readonly quorumMember?: boolean;
   /** --wait-for-consensus: it is not `Synced!` before it hears the network. */
@@ -72,6 +82,15 @@ export interface RecordedRequest {
   readonly complaint?: string;
 }
 
+/** A connection that `/droppeer` ended. */
+export interface RecordedDrop {
+  /** Milliseconds of the clock's monotonic(). */
+  readonly at: number;
+  readonly connection: FakeConnection;
+  /** The Core's other authenticated connections at that time. */
+  readonly kept: readonly FakeConnection[];
+}
+
 const targetPeerConnections = 8;
 
 const maxAdditionalPeerConnections = 64;
@@ -82,6 +101,7 @@ export class CoreModel {
   readonly traits: CoreTraits;
   readonly database: CoreDatabase;
   readonly requests: RecordedRequest[] = [];
+  readonly drops: RecordedDrop[] = [];
   /** Every passphrase that it has been started with. */
   readonly passphrases: string[] = [];
   script: CoreScript = {};
@@ -127,6 +147,15 @@ export class CoreModel {
 
   get inboundSlots(): number {
     return this.options.inboundSlots ?? maxAdditionalPeerConnections;
+  }
+
+  /** OverlayManagerImpl::isPreferred (OverlayManagerImpl.cpp:1071-1097). */
+  prefers({ address, key }: { readonly address: string; readonly key?: string }): boolean {
+    const { preferredKeys, preferredPeers } = this.options;
+    return (
+      preferredPeers?.includes(address) === true ||
+      (key !== undefined && preferredKeys?.includes(key) === true)
+    );
   }
 
   /** Starts or restarts it with its database. */

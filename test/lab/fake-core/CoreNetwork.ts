@@ -9,6 +9,8 @@ export interface FakeConnection {
   /** Milliseconds of the clock's monotonic(). */
   readonly begunAt: number;
   readonly authenticatedAt: number;
+  /** The peer vanished, and Core has not noticed. `/peers` does not show this. */
+  readonly dead: boolean;
 }
 
 /** A connection whose handshake has not ended. */

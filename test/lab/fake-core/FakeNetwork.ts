@@ -4,7 +4,8 @@ import { SeededRandom } from "../../simulation/SeededRandom.ts";
 import { Consensus, defaultQuorum } from "./Consensus.ts";
 import type { CoreModel } from "./CoreModel.ts";
 import type { CoreNetwork, FakeConnection, PendingConnection } from "./CoreNetwork.ts";
-import { type Link, Links, Overlay } from "./Overlay.ts";
+import { type Link, Links } from "./Links.ts";
+import { Overlay } from "./Overlay.ts";
 import { Timeline } from "./Timeline.ts";
 
 export interface FakeNetworkOptions {
@@ -27,6 +28,7 @@ export interface FakeNetworkOptions {
  */
 export class FakeNetwork implements CoreNetwork {
   readonly #cores = new Map<string, CoreModel>();
+  readonly #routes = new Map<string, () => string | undefined>();
   readonly #cut = new Set<CoreModel>();
   readonly #silent = new Set<string>();
   readonly #links = new Links();
@@ -78,6 +80,21 @@ export class FakeNetwork implements CoreNetwork {
     this.add(core);
   }
 
+  /**
+   * Stops the Core without closing its sockets, as when its node loses power. Its peers keep the dead connections for
+   * 68 s, and refuse its key until then.
+   */
+  vanish(core: CoreModel): void {
+    this.settle();
+    this.#overlay.vanish(core);
+    core.stop();
+  }
+
+  /** Forwards an address, such as a ClusterIP or a load balancer's, to the address that `target` returns. */
+  route(address: string, target: () => string | undefined): void {
+    this.#routes.set(address, target);
+  }
+
   /** The address accepts connections and sends nothing. */
   addSilent(address: string): void {
     this.#silent.add(address);
@@ -85,7 +102,7 @@ export class FakeNetwork implements CoreNetwork {
 
   /** The Core at this address, running or not, if the network is not cut there. */
   coreAt(address: string): CoreModel | undefined {
-    const core = this.#cores.get(address);
+    const core = this.#cores.get(this.#routes.get(address)?.() ?? address);
     return core && !this.#cut.has(core) ? core : undefined;
   }
 
@@ -161,27 +178,26 @@ export class FakeNetwork implements CoreNetwork {
 
   #at(caller: CoreModel, address: string): CoreModel | "silent" | undefined {
     if (this.#silent.has(address)) return "silent";
-    const core = this.#cores.get(address);
-    const reachable = core?.running === true && !this.#cut.has(core) && !this.#cut.has(caller);
-    return reachable ? core : undefined;
+    const core = this.coreAt(address);
+    return core?.running === true && !this.#cut.has(caller) ? core : undefined;
   }
 
   #drop(core: CoreModel): void {
     for (const link of this.#links.of(core)) this.#overlay.drop(link);
   }
 
-  #pending(core: CoreModel, { address, begunAt, caller, knownAt }: Link): PendingConnection {
+  #pending(core: CoreModel, { address, begunAt, caller, from, knownAt }: Link): PendingConnection {
     if (caller === core) return { address, direction: "outbound", begunAt };
-    const unknown = caller.callerAddress.replace(/:\d+$/, ":0");
-    const shown = knownAt <= this.#timeline.now ? caller.callerAddress : unknown;
+    const unknown = from.replace(/:\d+$/, ":0");
+    const shown = knownAt <= this.#timeline.now ? from : unknown;
     return { address: shown, direction: "inbound", begunAt };
   }
 }
 
 function connectionOf(core: CoreModel, link: Link): FakeConnection | undefined {
-  const { address, authenticatedAt, begunAt, callee, caller } = link;
+  const { address, authenticatedAt, begunAt, callee, caller, dead, from } = link;
   if (authenticatedAt === undefined || !callee) return undefined;
   return caller === core
-    ? { other: callee, address, direction: "outbound", begunAt, authenticatedAt }
-    : { other: caller, address: caller.callerAddress, direction: "inbound", begunAt, authenticatedAt };
+    ? { other: callee, address, direction: "outbound", begunAt, authenticatedAt, dead }
+    : { other: caller, address: from, direction: "inbound", begunAt, authenticatedAt, dead };
 }

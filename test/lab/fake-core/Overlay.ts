@@ -1,78 +1,8 @@
 import type { Random } from "../../../lib/runtime/Random.ts";
 import type { PeerType } from "./CoreDatabase.ts";
 import type { CoreModel } from "./CoreModel.ts";
+import { type Link, type Links, peerOf } from "./Links.ts";
 import type { Timeline } from "./Timeline.ts";
-
-/** A connection from one Core to another, from its first packet. */
-export interface Link {
-  readonly caller: CoreModel;
-  /** The address that the caller dialed. */
-  readonly address: string;
-  /** Undefined if no Core answers at the address. */
-  readonly callee: CoreModel | undefined;
-  readonly begunAt: number;
-  /** When the callee learns the port that the caller listens on (HELLO); Infinity if never. */
-  readonly knownAt: number;
-  authenticatedAt: number | undefined;
-  /** Both Cores dialed each other at the same time, so each refuses the other's connection. */
-  doomed: boolean;
-}
-
-const none: ReadonlySet<Link> = new Set();
-
-/** All connections of a fake network, by Core. */
-export class Links {
-  readonly #byCore = new Map<CoreModel, Set<Link>>();
-
-  add(link: Link): void {
-    for (const core of [link.caller, link.callee])
-      if (core) this.#byCore.set(core, (this.#byCore.get(core) ?? new Set()).add(link));
-  }
-
-  delete(link: Link): void {
-    this.#byCore.get(link.caller)?.delete(link);
-    if (link.callee) this.#byCore.get(link.callee)?.delete(link);
-  }
-
-  has(link: Link): boolean {
-    return this.#byCore.get(link.caller)?.has(link) === true;
-  }
-
-  of(core: CoreModel): ReadonlySet<Link> {
-    return this.#byCore.get(core) ?? none;
-  }
-
-  /** The Core's pending or authenticated connection with this address, if the Core can know it. */
-  find(core: CoreModel, address: string, now: number): Link | undefined {
-    for (const link of this.of(core)) {
-      if (link.caller === core && link.address === address) return link;
-      if (link.callee === core && link.knownAt <= now && link.caller.callerAddress === address) return link;
-    }
-    return undefined;
-  }
-
-  /** All connections between the two, in either direction. */
-  between(a: CoreModel, b: CoreModel): readonly Link[] {
-    return [...this.of(a)].filter(({ caller, callee }) => caller === b || callee === b);
-  }
-
-  /** The Core's authenticated peers. */
-  *neighbours(core: CoreModel): Iterable<CoreModel> {
-    for (const { caller, callee, authenticatedAt } of this.of(core))
-      if (authenticatedAt !== undefined && callee) yield caller === core ? callee : caller;
-  }
-
-  /** The number of authenticated peers that called the Core, and that it called. */
-  slots(core: CoreModel): { readonly inbound: number; readonly outbound: number } {
-    let [inbound, outbound] = [0, 0];
-    for (const { caller, authenticatedAt } of this.of(core)) {
-      if (authenticatedAt === undefined) continue;
-      if (caller === core) outbound += 1;
-      else inbound += 1;
-    }
-    return { inbound, outbound };
-  }
-}
 
 /** Milliseconds: PEER_AUTHENTICATION_TIMEOUT. The tick's interval is one second longer. */
 const authenticationTimeout = 2_000;
@@ -89,6 +19,12 @@ const silenceTimeout = 5_000;
 
 /** OUT_OF_SYNC_RECONNECT_DELAY. */
 const outOfSyncReconnect = 60_000;
+
+/**
+ * Core keeps a connection whose other side vanished until one of the timeouts in Peer::recurrentTimerExpired
+ * (Peer.cpp:450-465). Measured on 27.1.0: 68 s.
+ */
+const deadSocketTimeout = 68_000;
 
 const maxOutboundPending = 56;
 
@@ -131,7 +67,11 @@ export class Overlay {
       this.#tick(core);
       timeline.at(timeline.now + tickInterval, tick);
     };
-    timeline.at(timeline.now + firstTick, tick);
+    if (core.options.passive === true) return;
+    timeline.at(timeline.now + firstTick, () => {
+      if (core.tracking === tracking) storeConfiguredPeers(core, timeline.now);
+      tick();
+    });
   }
 
   /** `promotes`: also dials a peer that has called, to learn whether its address answers. */
@@ -149,11 +89,13 @@ export class Overlay {
     const link: Link = {
       caller,
       address,
+      from: caller.callerAddress,
       callee,
       begunAt: now,
       knownAt,
       authenticatedAt: undefined,
       doomed: false,
+      dead: false,
     };
     links.add(link);
     this.#begin(link, there);
@@ -165,6 +107,17 @@ export class Overlay {
     links.delete(link);
     link.caller.database.peers.prune(link.address);
     if (link.authenticatedAt !== undefined) onChange();
+  }
+
+  /** The Core is gone, and its peers get no word of it. */
+  vanish(core: CoreModel): void {
+    const { links, timeline } = this.#options;
+    for (const link of links.of(core))
+      if (link.authenticatedAt === undefined || link.dead) this.drop(link);
+      else {
+        links.abandon(core, link);
+        timeline.at(timeline.now + deadSocketTimeout, () => this.drop(link));
+      }
   }
 
   #begin(link: Link, there: CoreModel | "silent" | undefined): void {
@@ -184,15 +137,20 @@ export class Overlay {
     }
   }
 
-  /** Both sides have the other's HELLO. */
+  /** Both sides have the other's HELLO. Each refuses a key that it has already (Peer.cpp:1883-1911). */
   #hello(link: Link, callee: CoreModel): void {
     const { handshake, links, timeline } = this.#options;
     const { begunAt, caller } = link;
     if (!links.has(link)) return;
-    caller.database.peers.heard(link.address, "outbound", timeline.now);
-    callee.database.peers.heard(caller.callerAddress, "inbound", timeline.now);
+    for (const core of [caller, callee]) {
+      // A key does not count yet, because the peer is not authenticated (Peer.cpp:1743-1760).
+      const { address } = peerOf(core, link);
+      const direction = core === caller ? "outbound" : "inbound";
+      core.database.peers.heard(address, core.prefers({ address }) ? "preferred" : direction, timeline.now);
+    }
     const second = links.between(caller, callee).some((other) => other !== link && !other.doomed);
-    if (link.doomed || second) this.drop(link);
+    if (link.doomed || second || this.#has(caller, callee.key) || this.#has(callee, caller.key))
+      this.drop(link);
     else timeline.at(begunAt + handshake, () => this.#authenticate(link, callee));
   }
 
@@ -201,39 +159,72 @@ export class Overlay {
     const { caller } = link;
     if (!links.has(link)) return;
     caller.database.peers.reset(link.address, timeline.now, random);
-    if (
-      links.slots(callee).inbound >= callee.inboundSlots ||
-      links.slots(caller).outbound >= caller.outboundSlots
-    )
-      this.drop(link);
+    // The callee sends AUTH before it looks at its slots, so each side decides whatever the other does.
+    const verdicts = [this.#accept(callee, link), this.#accept(caller, link)];
+    if (verdicts.includes(false)) this.drop(link);
     else {
       link.authenticatedAt = timeline.now;
       onChange();
     }
   }
 
+  #has(core: CoreModel, key: string): boolean {
+    for (const link of this.#options.links.of(core))
+      if (link.authenticatedAt !== undefined && peerOf(core, link).key === key) return true;
+    return false;
+  }
+
+  /**
+   * Finds a slot for a peer. With full slots, a preferred peer evicts the first peer, in the order of keys, that is
+   * not preferred (PeersList::acceptAuthenticatedPeer, OverlayManagerImpl.cpp:208-275).
+   */
+  #accept(core: CoreModel, link: Link): boolean {
+    const direction = link.caller === core ? "outbound" : "inbound";
+    const slots = direction === "outbound" ? core.outboundSlots : core.inboundSlots;
+    const free = this.#options.links.slots(core)[direction] < slots;
+    if (!core.prefers(peerOf(core, link))) return free && core.options.preferredOnly !== true;
+    if (free) return true;
+    const [victim] = this.#notPreferred(core, direction).toSorted((a, b) =>
+      peerOf(core, a).key < peerOf(core, b).key ? -1 : 1,
+    );
+    if (victim) this.drop(victim);
+    return victim !== undefined;
+  }
+
+  #notPreferred(core: CoreModel, direction: "inbound" | "outbound"): readonly Link[] {
+    return this.#options.links
+      .authenticated(core, direction)
+      .filter((link) => !core.prefers(peerOf(core, link)));
+  }
+
+  /** OverlayManagerImpl.cpp:742-794. */
   #tick(core: CoreModel): void {
     const { links } = this.#options;
     const { inbound, outbound } = links.slots(core);
     const target = inbound === 0 ? uncalledTarget : core.outboundSlots;
+    if (core.options.preferredPeers) {
+      const replaceable = this.#notPreferred(core, "outbound").length;
+      this.#dialKnown(core, "preferred", Math.max(0, target - outbound) + replaceable);
+    }
     const dropped = this.#tryOthers(core, outbound >= target) ? 1 : 0;
     const free = Math.max(0, target - outbound + dropped);
     this.#dialKnown(core, "outbound", free);
     this.#dialKnown(core, "inbound", maxOutboundPending);
   }
 
-  /** A Core that stays out of sync and has no free slot drops a random peer every minute. */
+  /**
+   * A Core that stays out of sync and has no free slot drops a random outbound peer that is not preferred, every
+   * minute (OverlayManagerImpl.cpp:604-656).
+   */
   #tryOthers(core: CoreModel, full: boolean): boolean {
-    const { links, random, timeline } = this.#options;
+    const { random, timeline } = this.#options;
     const { now } = timeline;
     const since = this.#outOfSync.get(core);
     if (core.tracking?.state(now) !== "Joining SCP") this.#outOfSync.delete(core);
     else if (since === undefined) this.#outOfSync.set(core, now);
     else if (full && now - since > outOfSyncReconnect) {
       this.#outOfSync.set(core, now);
-      const outbound = [...links.of(core)].filter(
-        ({ caller, authenticatedAt }) => caller === core && authenticatedAt !== undefined,
-      );
+      const outbound = this.#notPreferred(core, "outbound");
       const victim = outbound[Math.floor(random.next() * outbound.length)];
       if (victim) this.drop(victim);
       return victim !== undefined;
@@ -258,6 +249,12 @@ export class Overlay {
     return links.filter(({ caller, authenticatedAt }) => caller === core && authenticatedAt === undefined)
       .length;
   }
+}
+
+/** KNOWN_PEERS and PREFERRED_PEERS enter the table without backoff (OverlayManagerImpl.cpp:453-496). */
+function storeConfiguredPeers({ database, options }: CoreModel, now: number): void {
+  for (const address of options.knownPeers ?? []) database.peers.configure(address, "outbound", now);
+  for (const address of options.preferredPeers ?? []) database.peers.configure(address, "preferred", now);
 }
 
 function isBanned(a: CoreModel, b: CoreModel): boolean {

@@ -116,14 +116,18 @@ function connect(core: CoreModel, query: URLSearchParams): Outcome {
   return { answer, ...(complaint === undefined ? {} : { complaint }) };
 }
 
+/** CommandHandler::dropPeer (CommandHandler.cpp:517-560). */
 function dropPeer(core: CoreModel, query: URLSearchParams): Outcome {
   const node = query.get("node") ?? "";
   if (node === "") return { answer: text("Must specify at least peer id: droppeer?node=NODE_ID") };
-  const found = core.options.network
-    .connectionsOf(core)
-    .find(({ other: { key, options } }) => [key, options.name, `$${options.name}`].includes(node));
+  const connections = core.options.network.connectionsOf(core);
+  const found = connections.find(({ other: { key, options } }) =>
+    [key, options.name, `$${options.name}`].includes(node),
+  );
   if (!found) return { answer: text(`Peer ${node} not found`) };
   const { other } = found;
+  const kept = connections.filter((each) => each !== found);
+  core.drops.push({ at: core.options.clock.monotonic(), connection: found, kept });
   core.options.network.disconnect(core, other);
   if (query.get("ban") !== "1") return { answer: text(`Drop peer: ${node}`) };
   core.database.bans.add(other.key);
