@@ -49,6 +49,7 @@ describe("the agent's environment", () => {
       reload: "auto",
       reloadPath: "/http-command?admin=true&command=config-reload",
       maxDialedPeers: 8,
+      dropPeers: "never",
       health: { host: "::", port: 11_627 },
       logLevel: "info",
     });
@@ -72,6 +73,7 @@ describe("the agent's environment", () => {
       RELOAD: "connect",
       RELOAD_PATH: "/config-reload",
       MAX_DIALED_PEERS: "12",
+      DROP_PEERS: "dead",
       HEALTH_ADDRESS: "[::1]:0",
       LOG_LEVEL: "debug",
     });
@@ -94,6 +96,7 @@ describe("the agent's environment", () => {
       reload: "connect",
       reloadPath: "/config-reload",
       maxDialedPeers: 12,
+      dropPeers: "dead",
       health: { host: "::1", port: 0 },
       logLevel: "debug",
     });
@@ -158,6 +161,7 @@ describe("the agent's environment", () => {
     STATIC_PEERS: ["192.0.2.1:", "192.0.2.1:0", "core_0.example", "[::1]:11625", "192.0.2.1:1;192.0.2.2:1"],
     RELOAD: ["perhaps", "true"],
     RELOAD_PATH: ["config-reload", "http://elsewhere/", "/a b", "/a\nb"],
+    DROP_PEERS: ["always", "true"],
     MAX_DIALED_PEERS: ["0", "-3", "1001", "8.5", "many"],
     HEALTH_ADDRESS: ["11627", ":11627", "0.0.0.0", "::1:11627", "0.0.0.0:65536", "health.example:1"],
     LOG_LEVEL: ["loud"],

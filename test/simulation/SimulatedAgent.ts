@@ -110,6 +110,7 @@ function settingsOf({ source, pod, validator }: SimulatedAgentOptions): AgentSet
     reloadPath: "/http-command?admin=true&command=config-reload",
     maxDialedPeers: 8,
     health: { host: "127.0.0.1", port: 0 },
+    dropPeers: "never",
     logLevel: "info",
   };
 }

@@ -131,6 +131,12 @@ export const agentVariables = {
     "most peers to connect Core to, 1 to 1000; capped at 12 in networks of over 41 validators",
     "8",
   ),
+  dropPeers: setting(
+    "DROP_PEERS",
+    choice("never", "dead", "auto"),
+    "which connections the agent may drop: never, dead (those of a validator's former pod), auto (also one that takes a validator's slot)",
+    "never",
+  ),
   health: setting(
     "HEALTH_ADDRESS",
     listenAddress,

@@ -1,10 +1,12 @@
 import type { Quorum } from "./Quorum.ts";
 import type {
   AbleReason,
+  NoDropReason,
   NoPeersReason,
   OmissionReason,
   PeerSource,
   PeerState,
+  RefusalReason,
   WaitingReason,
   WithholdReason,
 } from "./statusCodes.ts";
@@ -144,6 +146,24 @@ export interface CoreInfo {
   readonly quorum?: Quorum;
 }
 
+/** Why a peer that answers on Core's network is not connected. */
+export interface PeerRefusal {
+  readonly reason: RefusalReason;
+  /** What the operator can do, as part of a sentence. */
+  readonly cure: string;
+  /** Why the agent drops no connection for it; absent if no drop would help. */
+  readonly noDrop?: NoDropReason;
+  /** With `backoff`: time until the agent may drop a connection for it again. */
+  readonly retryInSeconds?: number;
+}
+
+/** The agent's DROP_PEERS, and the connections that it has dropped since it started, by reason. */
+export interface DropsStatus {
+  readonly setting: "never" | "dead" | "auto";
+  readonly dead: number;
+  readonly room: number;
+}
+
 export interface PeerStatus {
   /** Absent for a validator of this cluster. */
   readonly cluster?: string;
@@ -159,8 +179,9 @@ export interface PeerStatus {
   readonly address?: string;
   /** The node id, `G…`, of the Core at the validator's own address, if Core is connected to it or it was asked. */
   readonly nodeId?: string;
-  /** Why its name does not resolve, or nobody answers at its address. */
+  /** Why its name does not resolve, nobody answers at its address, or it is refused. */
   readonly detail?: string;
+  readonly refusal?: PeerRefusal;
   /** Attempts to connect since the last connection. */
   readonly attempts: number;
 }
@@ -223,6 +244,10 @@ export interface ApplierStatus extends PeeringProblems {
   readonly applied: string | undefined;
   readonly confirmed: string | undefined;
   readonly peers: readonly PeerStatus[];
+  /** Core's own node id. The agent asks for it only while a planned peer is unreached. */
+  readonly nodeId?: string | undefined;
+  /** Agents before 0.3.0 never drop, and don't report it. */
+  readonly drops?: DropsStatus;
   /** Number of validators on other networks. */
   readonly otherNetworks: number;
   /** Ignored entries, as NAMESPACE/NAME: they claim this validator's own address. */

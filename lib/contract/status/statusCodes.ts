@@ -79,12 +79,66 @@ export const peerStates = {
   asked: "Core was asked to connect",
   unreached: "Core was asked more than once, or over 10 s ago, and is not connected",
   missing: "Core will be asked to connect",
+  stale: "Core's connection is with a pod that the validator has left",
   unresolved: "its name has no address yet",
   self: "its address leads to this Core",
   "not-planned": "Core does not need it: others are connected",
 } as const;
 
 export type PeerState = keyof typeof peerStates;
+
+/** Why a peer that answers on Core's network is not connected. */
+export const refusalReasons = {
+  "slots-full": "Core refuses it because its outbound slots are full",
+  "preferred-only": "Core refuses it although it has a free outbound slot, as with PREFERRED_PEERS_ONLY",
+  "remote-full":
+    "the other Core refuses after the handshake: its inbound slots are full, or it has PREFERRED_PEERS_ONLY",
+  "remote-stale":
+    "the other Core refuses, probably because it still holds a dead connection to this validator's former pod",
+  "remote-refuses":
+    "the other Core refuses: its inbound slots are full, it has PREFERRED_PEERS_ONLY, their clocks or versions differ, or one has banned the other",
+  "stale-connection": "Core refuses it because it still holds a dead connection to its former pod",
+  "shared-id": "Core refuses it because its former pod still runs with the same node id",
+  unknown: "no connection lasts, and Core has not shown why",
+} as const;
+
+export type RefusalReason = keyof typeof refusalReasons;
+
+/** What the operator can do about each refusal. */
+export const refusalCures: Readonly<Record<RefusalReason, string>> = {
+  "slots-full": "add its key to PREFERRED_PEER_KEYS, or raise TARGET_PEER_CONNECTIONS",
+  "preferred-only": "add its key to PREFERRED_PEER_KEYS",
+  "remote-full":
+    "on the other Core, add this validator's key to PREFERRED_PEER_KEYS, or raise MAX_ADDITIONAL_PEER_CONNECTIONS",
+  "remote-stale":
+    "wait about 70 s for it to time out; with agent.dropPeers dead or auto, the other agent drops it",
+  "remote-refuses":
+    "on the other Core, add this validator's key to PREFERRED_PEER_KEYS, or raise MAX_ADDITIONAL_PEER_CONNECTIONS; its log has the cause",
+  "stale-connection": "wait about 70 s for it to time out, or set agent.dropPeers to dead or auto",
+  "shared-id": "stop the former pod",
+  unknown: "see the logs of both Cores; if slots are full, add each key to the other's PREFERRED_PEER_KEYS",
+};
+
+/** Why the agent drops a connection. */
+export const dropReasons = {
+  dead: "its validator answers from a new pod",
+  room: "a validator needs its outbound slot",
+} as const;
+
+export type DropReason = keyof typeof dropReasons;
+
+/** Why the agent drops no connection for a refused peer. */
+export const noDropReasons = {
+  disabled: "agent.dropPeers does not allow it",
+  foreign: "the peer is neither in this namespace nor in Core's quorum set",
+  "no-quorum-set": "Core's quorum set can't be read",
+  reserved: "half of the outbound slots, and at least one, stay with other peers",
+  protected: "every outbound peer is listed, static, preferred or in Core's quorum set",
+  waiting: "the other side, or an earlier drop, may still connect it",
+  backoff: "earlier drops did not help",
+} as const;
+
+export type NoDropReason = keyof typeof noDropReasons;
 
 /** Why Core has no planned peer although there should be some. */
 export const noPeersReasons = {
