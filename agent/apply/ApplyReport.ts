@@ -1,6 +1,6 @@
 import type { PeeringProblems, PeerStatus } from "../../lib/contract/status/AgentStatus.ts";
 import type { Quorum } from "../../lib/contract/status/Quorum.ts";
-import type { PeerSource } from "../../lib/contract/status/statusCodes.ts";
+import { type PeerSource, peerSourceNames } from "../../lib/contract/status/statusCodes.ts";
 import type { Log } from "../../lib/runtime/Log.ts";
 import type { PodEvents } from "../PodEvents.ts";
 import type { Peering } from "./assessPeering.ts";
@@ -153,7 +153,7 @@ export class ApplyReport {
       this.#applied = hash;
       this.#log.info(
         { event: "peers.applied", hash, source, planned: planned.length, open: open.length },
-        `asked Core to connect to the peers from the ${source}: ${planned.length} planned, ${open.length} not connected yet`,
+        `asked Core to connect to the peers from the ${peerSourceNames[source]}: ${planned.length} planned, ${open.length} not connected yet`,
       );
     }
     if (this.#applied !== hash) return;

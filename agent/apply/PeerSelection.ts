@@ -1,5 +1,6 @@
 import { withCanonicalName } from "../../lib/contract/formerList.ts";
 import type { ListDifference, PeerSelectionStatus } from "../../lib/contract/status/AgentStatus.ts";
+import { peerSourceNames } from "../../lib/contract/status/statusCodes.ts";
 import { hasUnknownNetwork } from "../../lib/contract/networks.ts";
 import { type AnyPeer, isNamed, type Peer, tenantOf } from "../../lib/contract/Peer.ts";
 import { hashAddresses } from "../../lib/contract/renderPeers.ts";
@@ -149,7 +150,7 @@ export class PeerSelection {
     if (chosen && chosen.source !== this.#chosen?.source)
       log.info(
         { event: "peers.source", source: chosen.source, hash: chosen.hash },
-        `using peers from the ${chosen.source}: ${chosen.reason}`,
+        `using peers from the ${peerSourceNames[chosen.source]}: ${chosen.reason}`,
       );
     const staticPeers = this.#options.picture.current()?.staticPeers ?? this.#options.staticPeers;
     this.#chosen = chosen && {
@@ -181,7 +182,7 @@ export class PeerSelection {
         : undefined;
     return {
       source: this.#chosen?.source,
-      reason: this.#chosen?.reason ?? "waiting for the first picture of the validators",
+      reason: this.#chosen?.reason ?? "waiting for the API to list the validators",
       hash: this.#chosen?.hash,
       ...(this.#chosen?.source === "picture" &&
         seen?.some(hasUnknownNetwork) && { addressHash: hashAddresses(seen) }),

@@ -57,7 +57,7 @@ export function choosePeers(candidates: PeerCandidates): ChosenPeers | undefined
     const common = { source, reason, peers, hash, since };
     return { ...common, ...(podAddresses && { podAddresses }), ...(omissions && { omissions }) };
   };
-  if (picture?.fresh) return choose("picture", "the picture is up to date", picture);
+  if (picture?.fresh) return choose("picture", "its answer is up to date", picture);
   if (!picture && !waited) return undefined;
   if (mounted && !picture) return choose("file", "the API has not answered this agent yet", listed(mounted));
   const isPublished = (mounted?.document.revision.epoch ?? 0) > 0;

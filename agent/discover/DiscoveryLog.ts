@@ -59,12 +59,12 @@ export class DiscoveryLog {
   peers(before: readonly Peer[] | undefined, after: readonly Peer[]): void {
     const count = after.length;
     if (!before) {
-      this.#log.info({ event: "discovery.synced", count }, `the first complete picture has ${count} peers`);
+      this.#log.info({ event: "discovery.synced", count }, `found ${count} peers in the API`);
       return;
     }
     const change = describeChange(before, after);
     const { addedCount, removedCount } = change;
-    const sentence = `the picture has ${count} peers now: ${addedCount} added, ${removedCount} removed`;
+    const sentence = `the API shows ${count} peers now: ${addedCount} added, ${removedCount} removed`;
     this.#log.info({ event: "discovery.changed", count, ...change }, sentence);
   }
 
@@ -111,7 +111,7 @@ export class DiscoveryLog {
   /** `expected`: discovery handles this answer, so it is not a problem. Transient errors are not warnings. */
   failed(kind: string, error: ApiError, expected: boolean): void {
     const fields = { event: "discovery.failed", kind, err: error } as const;
-    const sentence = `can't watch ${kind} objects, keeping the last picture: ${error.message}`;
+    const sentence = `can't watch ${kind} objects, keeping the last known validators: ${error.message}`;
     if (expected) this.#log.debug(fields, sentence);
     else if (error.transient) this.#log.info(fields, sentence);
     else this.#log.warn(fields, sentence);

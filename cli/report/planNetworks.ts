@@ -2,12 +2,8 @@ import type { Peer } from "../../lib/contract/Peer.ts";
 import { isApart } from "../Finding.ts";
 import type { Fact, Link, Network, Validator, ValidatorState } from "../page/Fleet.ts";
 import type { StatusObservation } from "../status/observeStatus.ts";
-import {
-  type AgentReport,
-  describeCore,
-  describeProgress,
-  describeQuorum,
-} from "../status/readAgentReport.ts";
+import { describeCore, describeProgress, describeQuorum } from "../status/plainWords.ts";
+import type { AgentReport } from "../status/readAgentReport.ts";
 import type { AgentStatus, Status } from "../status/Status.ts";
 
 type Named = Pick<Peer, "cluster" | "namespace" | "name">;
@@ -87,7 +83,7 @@ function validatorOf(subject: Subject): Validator {
     peers: known ? `${known.connected} of ${known.planned}` : "",
     lacksPeers: known !== undefined && known.connected < known.planned,
     ledger: age === undefined ? "" : `${age} s`,
-    quorum: known ? describeQuorum(known).replace(/^-$/, "") : "",
+    quorum: (known && describeQuorum(known)) ?? "",
     version: known?.version ?? "",
     facts: factsOf(peer, agent),
     pod: agent || subject.apart !== undefined ? pod : undefined,

@@ -8,7 +8,7 @@ import { seenItems } from "../cluster/observe.ts";
 import { type Finding, notVisible } from "../Finding.ts";
 import { formerAgentFindings } from "./formerAgents.ts";
 import { agentVariable } from "./observeAgents.ts";
-import { describeCore } from "./readAgentReport.ts";
+import { describeSource } from "./plainWords.ts";
 import type { AgentStatus } from "./Status.ts";
 import type { StatusObservation } from "./observeStatus.ts";
 
@@ -61,7 +61,7 @@ function viewFindings(
   if (source !== "picture")
     warn(
       "agent-cut-off",
-      `its peers come from the ${source}: ${reason}${errors && `: ${errors}`}`,
+      `its peers come from the ${describeSource(source)}: ${reason}${errors && `: ${errors}`}`,
       errors ? accessStep : undefined,
     );
   const [listHash] = listHashes;
@@ -104,7 +104,7 @@ function coreFindings(
     findings.push({
       severity: "warning",
       code: "core-not-healthy",
-      detail: [`${pod}: ${describeCore(core)}`, core.detail].filter((part) => part !== "").join(": "),
+      detail: [pod, core.reason || "not checked yet", core.detail].filter((part) => part !== "").join(": "),
       pod,
       action: healthStep(pod, core.reason),
     });

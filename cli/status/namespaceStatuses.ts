@@ -61,7 +61,7 @@ export function servedByOthers(namespaces: readonly NamespaceStatus[]): Readonly
 }
 
 function copyFinding({ name, copy, revision }: NamespaceStatus, current: string): readonly Finding[] {
-  const provisionerStep = `the provisioner writes copies, and its Events say why it can't: kubectl -n ${name} get events`;
+  const provisionerStep = `the webhook writes the copies, and its Events say why it can't: kubectl -n ${name} get events`;
   if (copy === "missing")
     return [
       { severity: "problem", code: "copy-missing", detail: `namespace ${name}`, action: provisionerStep },

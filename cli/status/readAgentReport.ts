@@ -1,4 +1,4 @@
-import { countQuorumSet, type Quorum, readQuorum } from "../../lib/contract/status/Quorum.ts";
+import { type Quorum, readQuorum } from "../../lib/contract/status/Quorum.ts";
 import { readFields } from "../../lib/contract/readFields.ts";
 import { type DeprecatedAgentFields, readSeen } from "./deprecated.ts";
 import { isFormerStatus, readFormerStatus } from "./formerAgents.ts";
@@ -56,25 +56,6 @@ export interface AgentReport extends DeprecatedAgentFields, ReportedPeering {
   readonly quorum?: Quorum;
   readonly peers: readonly ReportedPeer[];
   readonly lastError?: string;
-}
-
-/** A Core's state in a word or two, such as `able, not-synced`. */
-export function describeCore({ verdict, reason }: ReportedCore): string {
-  return verdict === "healthy" || reason === "" ? verdict : `${verdict}, ${reason}`;
-}
-
-/** Whether the agent applied its peers: `no`, `yes`, or `confirmed` once Core is connected; `-` if unknown. */
-export function describeProgress({ applied, confirmed }: Pick<AgentReport, "applied" | "confirmed">): string {
-  if (applied === undefined) return "-";
-  if (confirmed === true) return "confirmed";
-  return applied ? "yes" : "no";
-}
-
-/** How many of the quorum set agree, and how many more failures stop Core; `-` unless Core is healthy. */
-export function describeQuorum({ core, quorum }: Pick<AgentReport, "core" | "quorum">): string {
-  if (core.verdict !== "healthy" || quorum?.agree === undefined) return "-";
-  const { agree, failAt = 0 } = quorum;
-  return `${agree} of ${countQuorumSet(quorum)}${failAt > 0 ? `, stops at ${failAt}` : ""}`;
 }
 
 const longestList = 10_000;

@@ -29,7 +29,7 @@ export function readList(observation: StatusObservation): ReadList {
   const where = `ConfigMap ${peersNamespace}/${peersConfigMap}`;
   if (list.state === "unknown") return { findings: [notVisible(where, list.detail)] };
   if (list.state === "absent") {
-    const action = "the provisioner, a part of the webhook, creates it: check the webhook's logs";
+    const action = "the webhook creates it: check the webhook's logs";
     const detail = `${where} does not exist`;
     return { findings: [{ severity: "problem", code: "list-missing", detail, action }] };
   }

@@ -2,8 +2,8 @@ import type { Verdict } from "../Finding.ts";
 import { describeLink } from "../link/observeLinks.ts";
 import { renderFindings } from "../renderFindings.ts";
 import { visibleLine } from "../visibleText.ts";
-import { describeCore, describeProgress, describeQuorum } from "./readAgentReport.ts";
-import type { AgentStatus, NamespaceStatus, Status, StatusPart } from "./Status.ts";
+import { describeCore, describeProgress, describeQuorum, describeSource } from "./plainWords.ts";
+import type { AgentStatus, ListStatus, NamespaceStatus, Status, StatusPart } from "./Status.ts";
 
 /** Aligns cells in columns that fit their content. The first row is the heading. */
 function renderTable(cells: readonly (readonly string[])[]): readonly string[] {
@@ -24,10 +24,15 @@ function absence({ unknown }: Status, part: StatusPart, none = "none"): string {
   return unknown.includes(part) ? "unknown" : none;
 }
 
+function describePeers({ networks, peers }: ListStatus): string {
+  if (peers === 0) return "no peers yet";
+  const counts = Object.entries(networks).map(([network, count]) => `${network} ${count}`);
+  return `${peers} ${peers === 1 ? "peer" : "peers"} (${counts.join(", ")})`;
+}
+
 /** Labels and values for the webhook, list, leader, sources and linked clusters. */
 export function describeFacts(status: Status): readonly (readonly [string, string])[] {
   const { webhooks, list, leader, links, sources } = status;
-  const networks = Object.entries(list?.networks ?? {}).map(([network, count]) => `${network} ${count}`);
   const [namespace = "", pod = ""] = leader?.holder.split("/") ?? [];
   const renewal =
     leader?.secondsSinceRenewal === undefined ? "" : `, renewed ${leader.secondsSinceRenewal} s ago`;
@@ -39,12 +44,7 @@ export function describeFacts(status: Status): readonly (readonly [string, strin
       `${where === "" ? name : `${where}/${name}`}, ${version}, ${availableReplicas ?? "?"} of ${replicas ?? "?"} available`,
     ]),
     ...(webhooks.length === 0 ? [["webhook", absence(status, "webhooks")] as const] : []),
-    [
-      "list",
-      list
-        ? `revision ${list.revision}, ${list.peers} peers (${networks.join(", ")})`
-        : absence(status, "list"),
-    ],
+    ["list", list ? `revision ${list.revision}, ${describePeers(list)}` : absence(status, "list")],
     [
       "leader",
       pod ? `${namespace}/${pod}, epoch ${leader?.epoch ?? 0}${renewal}` : absence(status, "leader"),
@@ -71,10 +71,10 @@ const agentColumns: readonly Column[] = [
   { heading: "AGENT OF", cell: ({ pod, leading }) => `${pod}${leading ? " (leads)" : ""}` },
   { heading: "VERSION", wide: true, cell: ({ version }) => version },
   { heading: "NETWORK", cell: ({ network }) => network ?? "-" },
-  { heading: "SOURCE", wide: true, cell: ({ view }) => view?.source ?? "-" },
+  { heading: "SOURCE", wide: true, cell: ({ view }) => (view ? describeSource(view.source) : "-") },
   { heading: "APPLIED", wide: true, cell: describeProgress },
   { heading: "CORE", cell: ({ core }) => describeCore(core) },
-  { heading: "QUORUM", wide: true, cell: describeQuorum },
+  { heading: "QUORUM", wide: true, cell: (agent) => describeQuorum(agent) ?? "-" },
   { heading: "PEERS", cell: ({ connected, planned }) => `${connected} of ${planned}` },
   { heading: "LAST ERROR", wide: true, cell: ({ lastError }) => lastError ?? "-" },
 ];

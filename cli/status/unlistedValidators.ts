@@ -48,7 +48,7 @@ function stepFor(reason: string, namespace: string, owner: string): string {
     "other-source":
       "helm upgrade with --set agent.discovery.source=auto and the default agent.discovery.selector, then run kubectl stellar-peers rollout --restart",
   };
-  const unseen = `see whether a Service shows its pod, and why the provisioner's does not: ${kubectl} get endpointslices,events -o wide`;
+  const unseen = `see whether a Service shows its pod, and why the one that the webhook creates does not: ${kubectl} get endpointslices,events -o wide`;
   return Object.hasOwn(steps, reason) ? (steps[reason] ?? unseen) : unseen;
 }
 

@@ -30,9 +30,9 @@ export const withholdReasons = {
   shrinking: "the list shrank by more than half; a second check must confirm it",
   "epoch-behind": "the ConfigMap's epoch is ahead of the Lease's",
   "other-writer": "another client keeps changing the ConfigMap; the list is restored at most every 30 s",
-  "no-picture": "this agent has no current picture of the validators",
+  "no-picture": "this agent has no current view of the validators",
   confined: "this agent may not read namespaces, and the list has validators of others than its own",
-  "no-configmap": "the provisioner has not created the ConfigMap yet",
+  "no-configmap": "the webhook has not created the ConfigMap yet",
 } as const;
 
 export type WithholdReason = keyof typeof withholdReasons;
@@ -45,6 +45,13 @@ export const peerSources = {
 } as const;
 
 export type PeerSource = keyof typeof peerSources;
+
+/** Each completes "from the …". */
+export const peerSourceNames: Readonly<Record<PeerSource, string>> = {
+  picture: "API",
+  file: "mounted list",
+  "last-picture": "API's last answer",
+};
 
 /** Why the agent does not touch Core. */
 export const waitingReasons = {

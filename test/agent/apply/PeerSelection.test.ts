@@ -63,7 +63,7 @@ describe("a selection of peers after the start", () => {
     assert.equal(scene.selection.changesIn(), 5_000);
     assert.deepEqual(scene.selection.status(), {
       source: undefined,
-      reason: "waiting for the first picture of the validators",
+      reason: "waiting for the API to list the validators",
       hash: undefined,
       differs: undefined,
     });
@@ -218,7 +218,7 @@ describe("a selection of peers", () => {
         ["peers.source", "info", "picture", makeDocument(two).hash],
       ],
     );
-    assert.equal(scene.log.lines[0]?.message, "using peers from the picture: the picture is up to date");
+    assert.equal(scene.log.lines[0]?.message, "using peers from the API: its answer is up to date");
   });
 
   it("knows when its peers came into use: at a change of the picture or of the source", async () => {

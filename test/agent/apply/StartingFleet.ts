@@ -134,7 +134,7 @@ export class StartingFleet {
       selection: {
         choose: () => ({
           source: "picture",
-          reason: "the picture is up to date",
+          reason: "its answer is up to date",
           peers: this.#listed,
           hash: String(this.#listed.length),
           since: 0,

@@ -33,7 +33,7 @@ describe("the chosen peers", () => {
     for (const mounted of [undefined, older, newer])
       assert.deepEqual(choose({ picture, mounted }), {
         source: "picture",
-        reason: "the picture is up to date",
+        reason: "its answer is up to date",
         peers: [own, two],
         hash: picture.hash,
         since: 1_000,

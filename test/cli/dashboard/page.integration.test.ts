@@ -141,7 +141,7 @@ function lookAtPage(): void {
   test("shows one that fails among 300 first, by name, with what it lacks", async () => {
     const page = await open(fleetOf(300, 204));
     const first = await page.locator("#validators tbody tr").first().innerText();
-    assert.match(first, /^core-204\s+validators\s+able, isolated\s+0 of 8/);
+    assert.match(first, /^core-204\s+validators\s+without peers\s+0 of 8/);
     const labels = await page.locator("svg text:not(.namespace)").allTextContents();
     assert.deepEqual(labels, ["core-204", "★"], "and the legend's star");
   });

@@ -43,7 +43,7 @@ function reportOf(self: Peer, all: readonly Peer[], { isFailing }: Troubles, lis
     network: self.network,
     view: fails
       ? { source: "file", reason: "the API has not answered this agent yet", hash: "0".repeat(64) }
-      : { source: "picture", reason: "the picture is up to date", hash: listHash },
+      : { source: "picture", reason: "its answer is up to date", hash: listHash },
     applied: !fails,
     confirmed: !fails,
     core: fails

@@ -22,7 +22,7 @@ describe("a fleet for the page", () => {
         "validators/core-001 healthy: healthy",
         "validators/core-002 healthy: healthy",
         "validators/core-003 healthy: healthy",
-        "validators/core-004 failing: able, isolated",
+        "validators/core-004 failing: without peers",
         "validators/core-005 silent: no answer",
       ],
     );

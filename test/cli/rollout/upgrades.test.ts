@@ -39,10 +39,7 @@ describe("an upgrade in place", () => {
   for (const [tag, reason] of [
     ["absent", /the new image can't be pulled \(ErrImagePull: not found\)/],
     ["crashes", /the new agent exits with code 2/],
-    [
-      "blind",
-      /timed out after 300 s: the new agent reports Core as waiting, unreachable; the old one as healthy/,
-    ],
+    ["blind", /timed out after 300 s: the new agent reports Core as unreachable; the old one as healthy/],
   ] as const)
     test(`puts the old image back and stops if the new one is ${tag}`, async () => {
       const scene = await upgradedTo(tag);

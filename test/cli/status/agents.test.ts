@@ -43,7 +43,7 @@ describe("an agent's own words", () => {
       publish: { lastError: "conflict" },
       peers: {
         source: "picture",
-        reason: "the picture is up to date",
+        reason: "its answer is up to date",
         hash: "ab",
         differs: { missing: [], extra: ["x"], count: 1, seconds: 20 },
       },
@@ -70,7 +70,7 @@ describe("an agent's own words", () => {
       network: "testnet",
       view: {
         source: "picture",
-        reason: "the picture is up to date",
+        reason: "its answer is up to date",
         hash: "ab",
         differs: { seconds: 20, count: 1 },
       },
@@ -225,7 +225,7 @@ describe("what agents say", () => {
 
   test("shows who can't be asked, sees other validators or no API, waits for Core, or lacks peers", () => {
     const core = { verdict: "able", reason: "not-synced", detail: "Core's state is Catching up" };
-    const view = { source: "picture", reason: "the picture is up to date", hash: "00" };
+    const view = { source: "picture", reason: "its answer is up to date", hash: "00" };
     const peer = { namespace: "validators", name: "beta", peerString: "10.0.0.2:11625", planned: true };
     assert.deepEqual(codes({ state: "unreachable", detail: "no route" }), ["warning agent-unreachable"]);
     assert.deepEqual(codes(agentAnswer("alpha", { view })), ["warning agent-differs"]);
@@ -240,7 +240,7 @@ describe("what agents say", () => {
   });
 
   test("is compared with the list of the release that serves its namespace", () => {
-    const view = { source: "picture", reason: "the picture is up to date", hash: "00" };
+    const view = { source: "picture", reason: "its answer is up to date", hash: "00" };
     const agents = new Map([["elsewhere/v-0", agentAnswer("alpha", { view })]]);
     const { findings } = assessStatus(statusObservation({ ...besideAnotherRelease(), agents }));
     assert.deepEqual(
@@ -274,8 +274,8 @@ describe("what agents say", () => {
     const core = { verdict: "able", reason: "not-synced", detail: "Core's state is Catching up" };
     const agents = new Map([["validators/v-0", agentAnswer("alpha", { core, confirmed: false })]]);
     const status = assessStatus(statusObservation({ agents }));
-    assert.equal(status.findings[0]?.detail, "validators/v-0: able, not-synced: Core's state is Catching up");
-    assert.match(renderStatus(status), /testnet {2}able, not-synced {2}1 of 1\n$/);
+    assert.equal(status.findings[0]?.detail, "validators/v-0: not-synced: Core's state is Catching up");
+    assert.match(renderStatus(status), /testnet {2}not synced {2}1 of 1\n$/);
   });
 
   test("is one unknown, however many agents the user may not ask", () => {
@@ -293,9 +293,9 @@ describe("what agents say", () => {
       .trimEnd()
       .split("\n");
     assert.deepEqual(lines.slice(-3), [
-      "AGENT OF                    VERSION  NETWORK  SOURCE   APPLIED    CORE       QUORUM              PEERS   LAST ERROR",
-      "validators/alpha-0 (leads)  1.2.3    testnet  picture  confirmed  healthy    3 of 3, stops at 2  1 of 1  timeout",
-      "validators/beta-0           -        -        -        -          no answer  -                   -       no route",
+      "AGENT OF                    VERSION  NETWORK  SOURCE  APPLIED    CORE       QUORUM                    PEERS   LAST ERROR",
+      "validators/alpha-0 (leads)  1.2.3    testnet  API     confirmed  healthy    3 of 3 agree, can lose 1  1 of 1  timeout",
+      "validators/beta-0           -        -        -       -          no answer  -                         -       no route",
     ]);
   });
 });

@@ -225,7 +225,7 @@ describe("namespaces", () => {
       ...podObject(name, true),
       spec: { containers: [{ name: "peer-agent", env: [{ name: "DISCOVERY_SOURCE", value }] }] },
     });
-    const view = { source: "picture", reason: "the picture is up to date", hash: "00" };
+    const view = { source: "picture", reason: "its answer is up to date", hash: "00" };
     const agents = new Map([
       ["validators/alpha-0", agentAnswer("beta")],
       ["validators/beta-0", agentAnswer("alpha", { view })],
@@ -321,7 +321,7 @@ test("people read problems first, then the facts, then the namespaces, then the 
     renderStatus(status),
     `problem copy-missing: a namespace has no copy of the list
   namespace validators
-  what to do: the provisioner writes copies, and its Events say why it can't: kubectl -n validators get events
+  what to do: the webhook writes the copies, and its Events say why it can't: kubectl -n validators get events
   learn more: kubectl stellar-peers help copy-missing (docs/troubleshooting.md#a-namespace-has-no-copy)
 warning webhook-degraded: replicas of the webhook are missing
   Deployment stellar-system/spd: 1 of 2 replicas are available

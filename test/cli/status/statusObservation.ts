@@ -78,7 +78,7 @@ export function agentAnswer(peer: string, changes: Partial<AgentReport> = {}): A
       network: "testnet",
       view: {
         source: "picture",
-        reason: "the picture is up to date",
+        reason: "its answer is up to date",
         hash: hashPeers(peersJson),
       },
       applied: true,

@@ -162,7 +162,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: "the mounted list counts, whatever the agent sees",
     file: "agent/apply/choosePeers.ts",
-    find: 'if (picture?.fresh) return choose("picture", "the picture is up to date", picture);',
+    find: 'if (picture?.fresh) return choose("picture", "its answer is up to date", picture);',
     replace: "",
   },
   {

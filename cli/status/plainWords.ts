@@ -1,0 +1,60 @@
+import { countQuorumSet } from "../../lib/contract/status/Quorum.ts";
+import {
+  type AbleReason,
+  peerSourceNames,
+  type WaitingReason,
+} from "../../lib/contract/status/statusCodes.ts";
+import type { AgentReport } from "./readAgentReport.ts";
+
+/** Plain words for the codes in an agent's report. A code of a later release is shown as it is. */
+
+/** Each completes "Core is …". */
+const coreStates: Readonly<Record<AbleReason | WaitingReason, string>> = {
+  "no-list": "waiting for validators",
+  "network-ambiguous": "listed in two networks",
+  "network-mismatch": "on another network",
+  "network-unknown": "on an unknown network",
+  unreachable: "unreachable",
+  "no-answer": "not answering /info",
+  "no-peers-answer": "not answering /peers",
+  booting: "booting",
+  stopping: "stopping",
+  isolated: "without peers",
+  "not-synced": "not synced",
+  "no-ledger": "waiting for its first ledger",
+  "ledger-old": "not closing ledgers",
+  proving: "waiting for its next ledger",
+};
+
+function lookUp(words: Readonly<Record<string, string>>, code: string): string {
+  return (Object.hasOwn(words, code) && words[code]) || code;
+}
+
+/** A Core's state in a few words, such as `not synced`. */
+export function describeCore({ verdict, reason }: AgentReport["core"]): string {
+  if (verdict === "healthy") return verdict;
+  return reason === "" ? "not checked yet" : lookUp(coreStates, reason);
+}
+
+/** Where an agent's peers come from. It completes "from the …". */
+export function describeSource(source: string): string {
+  return lookUp(peerSourceNames, source);
+}
+
+/** Whether the agent applied its peers: `no`, `yes`, or `confirmed` once Core is connected; `-` if unknown. */
+export function describeProgress({ applied, confirmed }: Pick<AgentReport, "applied" | "confirmed">): string {
+  if (applied === undefined) return "-";
+  if (confirmed === true) return "confirmed";
+  return applied ? "yes" : "no";
+}
+
+/**
+ * How many of the quorum set agreed on the last ledger, and how many of them Core can lose and still close ledgers.
+ * Undefined unless Core is healthy: one that has lost its quorum repeats its last figures.
+ */
+export function describeQuorum({ core, quorum }: Pick<AgentReport, "core" | "quorum">): string | undefined {
+  if (core.verdict !== "healthy" || quorum?.agree === undefined) return undefined;
+  const { agree, failAt = 0 } = quorum;
+  const spare = failAt > 0 ? `, can lose ${failAt === 1 ? "none" : failAt - 1}` : "";
+  return `${agree} of ${countQuorumSet(quorum)} agree${spare}`;
+}
