@@ -110,6 +110,8 @@ export class CoreModel {
   tracking: Tracking | undefined;
   /** `ip:port` for peers. Only the network may change it. */
   address: string;
+  /** The meter `overlay.outbound.cancel`: outbound peers that it has refused since its start. */
+  refusedOutbound = 0;
   #startedOn = "";
 
   constructor(options: CoreModelOptions) {
@@ -165,6 +167,7 @@ export class CoreModel {
     network.settle();
     if (!this.passphrases.includes(this.passphrase)) this.passphrases.push(this.passphrase);
     this.#startedOn = `${new Date(clock.now()).toISOString().slice(0, 19)}Z`;
+    this.refusedOutbound = 0;
     this.tracking = new Tracking(this.database, clock.monotonic(), waitsForConsensus);
     network.started(this);
   }

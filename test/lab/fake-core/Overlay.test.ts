@@ -44,6 +44,14 @@ describe("a fake Core among public peers", () => {
     );
   });
 
+  it("counts the outbound peers that it refuses itself, and not those that refuse it", async () => {
+    const { a, b, clock, network, scene } = await startCrowded();
+    network.connect(a, b.address);
+    network.connect(b, scene.start({ inboundSlots: 0 }).address);
+    await clock.advance(100);
+    assert.deepEqual([a.refusedOutbound, b.refusedOutbound], [1, 0]);
+  });
+
   it("evicts a public peer for a preferred key", async () => {
     const { a, b, clock, network, outbound } = await startCrowded({ preferredKeys: ["c2"] });
     const [, ...others] = outbound().sort();

@@ -160,8 +160,9 @@ export class Overlay {
     if (!links.has(link)) return;
     caller.database.peers.reset(link.address, timeline.now, random);
     // The callee sends AUTH before it looks at its slots, so each side decides whatever the other does.
-    const verdicts = [this.#accept(callee, link), this.#accept(caller, link)];
-    if (verdicts.includes(false)) this.drop(link);
+    const [byCallee, byCaller] = [this.#accept(callee, link), this.#accept(caller, link)];
+    if (!byCaller) caller.refusedOutbound += 1;
+    if (!byCallee || !byCaller) this.drop(link);
     else {
       link.authenticatedAt = timeline.now;
       onChange();

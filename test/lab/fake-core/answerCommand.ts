@@ -145,6 +145,12 @@ function bans(core: CoreModel): Outcome {
   return { answer: text(renderStyled({ bans: list.length === 0 ? null : list })) };
 }
 
+/** The one meter that agents read. Core marks it in PeersList::acceptAuthenticatedPeer (OverlayManagerImpl.cpp:274). */
+function metrics({ refusedOutbound: count }: CoreModel): Outcome {
+  const meter = { count, event_type: "connection", type: "meter" };
+  return { answer: text(JSON.stringify({ metrics: { "overlay.outbound.cancel": meter } })) };
+}
+
 function reload(core: CoreModel): Outcome {
   for (const address of core.options.onConfigReload?.() ?? []) core.options.network.connect(core, address);
   return { answer: text('{"status": "reloaded"}') };
@@ -157,6 +163,7 @@ const commands: Readonly<Record<string, (core: CoreModel, query: URLSearchParams
   "/quorum": (core, query) => ({ answer: text(renderQuorum(core, query.get("transitive") === "true")) }),
   "/connect": connect,
   "/droppeer": dropPeer,
+  "/metrics": metrics,
   "/bans": bans,
   "/unban": unban,
   "/self-check": () => ({ answer: text("") }),
