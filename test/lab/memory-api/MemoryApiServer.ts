@@ -47,7 +47,8 @@ export class MemoryApiServer {
     this.#server = server;
     this.#adminToken = randomBytes(32).toString("base64url");
     this.ca = ca;
-    this.url = `https://127.0.0.1:${(server.address() as AddressInfo).port}`;
+    const { address, port } = server.address() as AddressInfo;
+    this.url = `https://${address}:${port}`;
     server.on("connection", (socket: Socket) => {
       this.#sockets.add(socket);
       socket.on("close", () => this.#sockets.delete(socket));
@@ -62,12 +63,15 @@ export class MemoryApiServer {
   static async start({
     api,
     proxyPod,
+    host = "127.0.0.1",
   }: {
     readonly api: MemoryApi;
     readonly proxyPod?: PodProxy;
+    /** An IPv4 address to listen on instead of loopback, inside a private network namespace. */
+    readonly host?: string;
   }): Promise<MemoryApiServer> {
     const authority = await issueAuthority(systemClock.now());
-    const { certificate, privateKey } = await issueLeaf(authority, ["127.0.0.1", "localhost"]);
+    const { certificate, privateKey } = await issueLeaf(authority, [host, "localhost"]);
     const server = createSecureServer({
       cert: certificate,
       key: privateKey,
@@ -75,7 +79,7 @@ export class MemoryApiServer {
       // In megabytes. By default, a connection with 10 MB of unread data rejects new requests.
       maxSessionMemory: 1_000,
     });
-    server.listen(0, "127.0.0.1");
+    server.listen(0, host);
     await once(server, "listening");
     return new MemoryApiServer({ api, server, ca: authority.certificate, proxyPod });
   }

@@ -25,6 +25,16 @@ export interface CoreConfiguration {
   readonly knownPeers?: readonly string[];
   /** The public keys of peers that Core drops other connections for. */
   readonly preferredKeys?: readonly string[];
+  /** The addresses of peers that Core dials first, and drops other connections for. */
+  readonly preferredPeers?: readonly string[];
+  /** Refuses all peers that are not preferred. */
+  readonly preferredOnly?: boolean;
+  /** Inbound connections that it accepts; Core's own default is eight for each outbound one. */
+  readonly inboundSlots?: number;
+  /** Follows the quorum and relays its messages, but does not vote. */
+  readonly watcher?: boolean;
+  /** Serves the admin HTTP on all addresses. Only for a Core in a private network namespace. */
+  readonly publicHttp?: boolean;
   /** Defaults to standard output. */
   readonly logFile?: string;
 }
@@ -37,18 +47,23 @@ export interface CoreConfiguration {
 export function coreConfiguration(configuration: CoreConfiguration): string {
   const { identity, quorum, passphrase, httpPort, peerPort } = configuration;
   const { thresholdPercent = 66, remembers = 100, logFile = "" } = configuration;
-  const { knownPeers = [], outboundSlots, preferredKeys } = configuration;
-  const slots = outboundSlots === undefined ? "" : `TARGET_PEER_CONNECTIONS=${outboundSlots}\n`;
-  const preferred = preferredKeys ? `PREFERRED_PEER_KEYS=${JSON.stringify(preferredKeys)}\n` : "";
+  const { knownPeers = [], publicHttp = false, watcher = false } = configuration;
+  const optional = Object.entries({
+    TARGET_PEER_CONNECTIONS: configuration.outboundSlots,
+    MAX_ADDITIONAL_PEER_CONNECTIONS: configuration.inboundSlots,
+    PREFERRED_PEER_KEYS: configuration.preferredKeys,
+    PREFERRED_PEERS: configuration.preferredPeers,
+    PREFERRED_PEERS_ONLY: configuration.preferredOnly,
+  }).flatMap(([name, value]) => (value === undefined ? [] : `${name}=${JSON.stringify(value)}\n`));
   const validators = quorum.map(({ name, publicKey }) =>
     publicKey === identity.publicKey ? `"$${name}"` : `"${publicKey} ${name}"`,
   );
   return `HTTP_PORT=${httpPort}
-PUBLIC_HTTP_PORT=false
+PUBLIC_HTTP_PORT=${publicHttp}
 PEER_PORT=${peerPort}
 NETWORK_PASSPHRASE="${passphrase}"
 NODE_SEED="${identity.seed} ${identity.name}"
-NODE_IS_VALIDATOR=true
+NODE_IS_VALIDATOR=${!watcher}
 NODE_HOME_DOMAIN=""
 DATABASE="sqlite3://stellar.db"
 LOG_FILE_PATH="${logFile}"
@@ -58,7 +73,7 @@ UNSAFE_QUORUM=true
 FAILURE_SAFETY=0
 MAX_SLOTS_TO_REMEMBER=${remembers}
 KNOWN_PEERS=${JSON.stringify(knownPeers)}
-${slots}${preferred}
+${optional.join("")}
 [QUORUM_SET]
 THRESHOLD_PERCENT=${thresholdPercent}
 VALIDATORS=[${validators.join(", ")}]
