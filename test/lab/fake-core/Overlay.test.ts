@@ -49,6 +49,7 @@ describe("a fake Core among public peers", () => {
     network.connect(a, b.address);
     network.connect(b, scene.start({ inboundSlots: 0 }).address);
     await clock.advance(100);
+    network.settle();
     assert.deepEqual([a.refusedOutbound, b.refusedOutbound], [1, 0]);
   });
 

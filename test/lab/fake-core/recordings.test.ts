@@ -7,7 +7,7 @@ import { ReplayScene } from "./ReplayScene.ts";
 
 /** Recorded answers that the fake does not give, because the product never asks for them. */
 const notModelled: readonly (readonly [RegExp, string])[] = [
-  [/^GET \/metrics$/, "counters of Core's own; the product never asks"],
+  [/^GET \/metrics$/, "all of Core's counters; the product asks for one"],
   [/^GET \/quorum/, "timings and costs; test/cli/rollout compares what the product reads of it"],
   [/^GET \/scp/, "SCP's messages; the product never asks"],
   [/^GET \/ll/, "log levels; the product never asks"],
