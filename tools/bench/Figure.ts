@@ -9,8 +9,4 @@ export interface Figure {
   readonly unit: string;
   /** In the order measured. */
   readonly values: readonly number[];
-  /** The upper or lower limit that the product must meet; absent for peers. */
-  readonly bar?: number;
-  readonly aim?: number;
-  readonly limits?: "at least";
 }

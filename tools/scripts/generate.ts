@@ -1,5 +1,7 @@
 /** `npm run generate`: writes all generated files. `--check` writes nothing, and fails if a file is stale. */
 import { readFile, writeFile } from "node:fs/promises";
+import { generateReport } from "../bench/report/generateReport.ts";
+import { readResults, resultsPath } from "../bench/Results.ts";
 import { generateDefaults } from "./generate/generateDefaults.ts";
 import { generateFoldersTable } from "./generate/generateFoldersTable.ts";
 import { generateInjectionPolicy } from "./generate/generateInjectionPolicy.ts";
@@ -19,6 +21,7 @@ const files = [
   ...(await generateFoldersTable()),
   ...(await generateSchema()),
   ...(await generateSettingsTables()),
+  ...(await generateReport(await readResults(resultsPath))),
 ];
 for (const { path, source, content } of files) {
   const present = await readFile(path, "utf8").catch(() => undefined);

@@ -10,24 +10,26 @@ import type { Figure } from "../Figure.ts";
 import { type BenchServer, openServer } from "../server/openServer.ts";
 import { countSwaps, type Swaps } from "./countSwaps.ts";
 import { measureAgentRest } from "./measureAgentRest.ts";
+import { measureStarts } from "./measureStarts.ts";
 import { measureRest, type Rest } from "./measureRest.ts";
 import { agentProgram, bareNodeProgram, reloaderProgram } from "./programs.ts";
 import { SwapScene } from "./SwapScene.ts";
 
 /** Durations and repetitions, which are saved with the results. */
 interface BenchSettings {
-  /** The number of A/B rounds. */
+  /** How many of each program rest side by side. */
   readonly rounds: number;
   /** How long CPU time is measured. */
   readonly restSeconds: number;
+  readonly starts: number;
   readonly swaps: number;
   readonly validators: number;
 }
 
 const part = "agent";
 
-/** Milliseconds between starts, so that each program has the machine to itself. */
-const startEvery = 3_000;
+/** Milliseconds between starts, so that the programs do not hold each other up. */
+const startEvery = 1_000;
 
 const peer = "prometheus-config-reloader";
 
@@ -40,20 +42,21 @@ export async function measureAgent(
   const directory = await mkdtemp(join(tmpdir(), "bench-"));
   const servers: BenchServer[] = [];
   try {
+    const first = await openServer(places.controlPlane, settings.validators);
+    servers.push(first);
+    say(`${settings.starts} starts of each, in turn`);
+    const starts = await measureStarts(settings, first, join(directory, "starts"), places.reloader);
     while (servers.length < settings.rounds)
       servers.push(await openServer(places.controlPlane, settings.validators));
     say(`${settings.rounds} of each at rest for ${settings.restSeconds} s, side by side`);
     const rests = await measureRests(settings, servers, directory, places.reloader);
     const away = join(directory, "away");
     const nowhere = `https://127.0.0.1:${await freePort()}`;
-    await writeFile(away, kubeconfigText({ url: nowhere, ca: servers[0]?.ca ?? "", token: "-" }));
-    const swaps: Record<"agent" | "peer", Swaps[]> = { agent: [], peer: [] };
-    for (let round = 1; round <= settings.rounds; round += 1) {
-      say(`round ${round} of ${settings.rounds}: swaps`);
-      swaps.agent.push(await agentSwaps(settings, join(directory, `c${round}`), away));
-      swaps.peer.push(await peerSwaps(settings, join(directory, `d${round}`), places.reloader));
-    }
-    return [...rests, ...swapFigures("agent", swaps.agent), ...swapFigures(peer, swaps.peer)];
+    await writeFile(away, kubeconfigText({ url: nowhere, ca: first.ca, token: "-" }));
+    say(`${settings.swaps} swaps of the mounted list`);
+    const ours = await agentSwaps(settings, join(directory, "agent-swaps"), away);
+    const theirs = await peerSwaps(settings, join(directory, "peer-swaps"), places.reloader);
+    return [...starts, ...rests, ...swapFigures("agent", ours), ...swapFigures(peer, theirs)];
   } finally {
     for (const server of servers) await server.close();
     await rm(directory, { recursive: true, force: true });
@@ -84,11 +87,11 @@ async function measureRests(
   ]);
   const values = [...agents, ...leaders].map(({ connections }) => connections);
   return [
-    ...restFigures("agent", agents, true),
-    ...restFigures("leader", leaders, true),
-    ...restFigures(peer, peers, false),
-    ...restFigures("bare Node", nodes, false),
-    { part, what: "connections to the API server", of: "agent", unit: "", values, bar: 5, aim: 1 },
+    ...restFigures("agent", agents),
+    ...restFigures("leader", leaders),
+    ...restFigures(peer, peers),
+    ...restFigures("bare Node", nodes),
+    { part, what: "connections to the API server", of: "agent", unit: "", values },
   ];
 }
 
@@ -158,27 +161,20 @@ async function peerSwaps(settings: BenchSettings, directory: string, binary: str
   }
 }
 
-function restFigures(of: string, rests: readonly Rest[], barred: boolean): Figure[] {
-  const figure = (what: string, unit: string, read: (rest: Rest) => number, bar: number, aim: number) => ({
-    part,
-    what,
-    of,
-    unit,
-    values: rests.map(read),
-    ...(barred && { bar, aim }),
-  });
+function restFigures(of: string, rests: readonly Rest[]): Figure[] {
+  const figure = (what: string, unit: string, read: (rest: Rest) => number): Figure => {
+    return { part, what, of, unit, values: rests.map(read) };
+  };
   return [
-    figure("resident memory", "MB", ({ resident }) => resident, 80, 70),
-    figure("anonymous memory", "MB", ({ anonymous }) => anonymous, 30, 26),
-    figure("start to ready", "s", ({ ready }) => ready, 0.15, 0.1),
-    figure("processor at rest", "millicores", ({ millicores }) => millicores, 2, 1),
+    figure("resident memory", "MB", ({ resident }) => resident),
+    figure("anonymous memory", "MB", ({ anonymous }) => anonymous),
+    figure("processor at rest", "millicores", ({ millicores }) => millicores),
   ];
 }
 
-function swapFigures(of: string, swaps: readonly Swaps[]): Figure[] {
-  const [took, missed] = [swaps.flatMap((one) => one.took), swaps.map((one) => one.missed)];
+function swapFigures(of: string, { took, missed }: Swaps): Figure[] {
   return [
     { part, what: "swap to call", of, unit: "ms", values: took },
-    { part, what: "swaps missed", of, unit: "", values: missed },
+    { part, what: "swaps without a call", of, unit: "", values: [missed] },
   ];
 }

@@ -93,8 +93,8 @@ export async function measureCli({ rounds }: { readonly rounds: number }): Promi
     const figure = { part: "cli", of: "cli" } as const;
     const all = { ...figure, at: count };
     return [
-      { ...figure, what: "start", unit: "s", values: version.map(({ seconds }) => seconds), bar: 0.15 },
-      { ...all, what: "status", unit: "s", values: status.map(({ seconds }) => seconds), bar: 2 },
+      { ...figure, what: "start", unit: "s", values: version.map(({ seconds }) => seconds) },
+      { ...all, what: "status", unit: "s", values: status.map(({ seconds }) => seconds) },
       { ...all, what: "status, memory", unit: "MB", values: status.map(({ memory }) => memory) },
     ];
   } finally {

@@ -1,7 +1,6 @@
 import type { Figure } from "../Figure.ts";
 import { summarize } from "../measure/summarize.ts";
 import type { LinePanel } from "../render/drawLines.ts";
-import { stages } from "./measureConnect.ts";
 
 /** What happens in each stage, for a reader who does not know the agent. */
 const stageLabels: Readonly<Record<string, string>> = {
@@ -24,17 +23,16 @@ export function connectPanels(figures: readonly Figure[]): readonly LinePanel[] 
   const leaderless = `${whole}, leader killed`;
   return [
     {
-      title: "From a change to connections, s",
+      title: "Seconds until a Core is connected",
       lines: [
         line("median", whole),
-        line("p99", whole, "p99"),
-        line("median, no leader", leaderless),
-        line("p99, no leader", leaderless, "p99"),
+        line("99th percentile", whole, "p99"),
+        line("median, leader killed", leaderless),
       ],
     },
     {
-      title: "Where the time goes, s, medians",
-      lines: Object.keys(stages).map((stage) => line(stageLabels[stage] ?? stage, stage)),
+      title: "Seconds for each step, median",
+      lines: Object.entries(stageLabels).map(([stage, label]) => line(label, stage)),
     },
   ];
 }

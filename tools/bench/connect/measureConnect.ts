@@ -5,7 +5,6 @@ import { join } from "node:path";
 import { setTimeout as pass } from "node:timers/promises";
 import { promisify } from "node:util";
 import type { Figure } from "../Figure.ts";
-import { summarize } from "../measure/summarize.ts";
 import { openServer } from "../server/openServer.ts";
 import { type Connected, ConnectScene } from "./ConnectScene.ts";
 import { type LeaderFault, leaderFaults } from "./leaderFaults.ts";
@@ -14,7 +13,7 @@ const run = promisify(execFile);
 
 /** Builds an earlier commit's agent with the current dependencies, and returns the bundle's path. */
 async function buildEarlier(commit: string): Promise<string> {
-  const directory = await mkdtemp(join(tmpdir(), "bench-before-"));
+  const directory = await mkdtemp(join(tmpdir(), "bench-earlier-"));
   const archive = join(directory, "source.tar");
   await run("git", ["archive", "--output", archive, commit]);
   await run("tar", ["-xf", archive, "-C", directory]);
@@ -24,24 +23,21 @@ async function buildEarlier(commit: string): Promise<string> {
 }
 
 interface ConnectSettings {
-  readonly rounds: number;
-  /** Address changes per round and per leader fault. */
+  /** Address changes per leader fault. */
   readonly changes: number;
+  /** Numbers of validators with agents. */
+  readonly networks: readonly number[];
   /** A commit whose agent is compared with the current agent. */
   readonly before: string | undefined;
 }
 
-/** Numbers of validators with agents. `usual` gets every leader fault and the earlier agent. */
-const [usual, others] = [20, [3, 100, 300]];
-
-/** The median and p99 that the contract promises with `usual` validators, in seconds. */
-const bars = { median: 1, p99: 2 };
+/** The network of this size gets every leader fault, and the earlier agent. */
+const usual = 20;
 
 interface Contender {
   readonly name: string;
   readonly bundle: string;
   readonly validators: number;
-  readonly rounds: number;
   /** The leader faults to inject, in order. */
   readonly faults: Readonly<Record<string, LeaderFault>>;
 }
@@ -55,36 +51,32 @@ export async function measureConnect(
   controlPlane: string,
   say: (line: string) => void,
 ): Promise<readonly Figure[]> {
-  const { before, rounds } = settings;
+  const { before, networks } = settings;
   const { undisturbed, "leader killed": killed } = leaderFaults;
   const today = { name: "agent", bundle: "dist/agent.js" };
-  const contenders: Contender[] = [{ ...today, validators: usual, rounds, faults: leaderFaults }];
+  const contenders = networks.map((validators): Contender => {
+    const faults = validators === usual ? leaderFaults : { undisturbed, "leader killed": killed };
+    return { ...today, validators, faults };
+  });
   // Inject no leader faults for an earlier agent: some versions wait for a leader forever.
   if (before !== undefined)
     contenders.push({
-      name: "before",
+      name: `agent of ${before}`,
       bundle: await buildEarlier(before),
       validators: usual,
-      rounds,
       faults: { undisturbed },
     });
-  for (const validators of others)
-    contenders.push({ ...today, validators, rounds: 1, faults: { undisturbed, "leader killed": killed } });
   const figures: Figure[] = [];
   for (const contender of contenders) {
-    const taken = new Map<string, (readonly Connected[])[]>();
-    for (let round = 1; round <= contender.rounds; round += 1) {
-      say(`${contender.name}, ${contender.validators} validators, round ${round} of ${contender.rounds}`);
-      for (const [fault, connected] of await measureRound(contender, settings, controlPlane))
-        taken.set(fault, [...(taken.get(fault) ?? []), connected]);
-    }
-    for (const [fault, each] of taken) figures.push(...figuresOf(contender, fault, each));
+    say(`${contender.name}, ${contender.validators} validators`);
+    for (const [fault, connected] of await measureNetwork(contender, settings, controlPlane))
+      figures.push(...figuresOf(contender, fault, connected));
   }
   return figures;
 }
 
 /** The stages of a change, each with its duration. */
-export const stages = {
+const stages = {
   "slice to picture": ({ seen }) => seen,
   "picture to plan": ({ seen, planned }) => planned - seen,
   "plan to call": ({ planned, dialed }) => dialed - planned,
@@ -94,27 +86,19 @@ export const stages = {
 function figuresOf(
   { name: of, validators: at }: Contender,
   fault: string,
-  rounds: readonly (readonly Connected[])[],
+  connected: readonly Connected[],
 ): readonly Figure[] {
   const what = `change to connected${fault === "undisturbed" ? "" : `, ${fault}`}`;
   const figure = { part: "connect", of, at, unit: "s" };
-  const barred = of === "agent" && at === usual;
-  const seconds = rounds.map((connected) => connected.map(({ authenticated }) => authenticated));
   const parts = Object.entries(fault === "undisturbed" ? stages : {});
   return [
-    { ...figure, what, values: seconds.flat(), ...(barred && { bar: bars.median }) },
-    {
-      ...figure,
-      what: `${what}, p99 of a round`,
-      values: seconds.map((values) => summarize(values).p99),
-      ...(barred && { bar: bars.p99 }),
-    },
-    ...parts.map(([stage, read]) => ({ ...figure, what: stage, values: rounds.flat().map(read) })),
+    { ...figure, what, values: connected.map(({ authenticated }) => authenticated) },
+    ...parts.map(([stage, read]) => ({ ...figure, what: stage, values: connected.map(read) })),
   ];
 }
 
-/** Runs one round and returns the results by leader fault. */
-async function measureRound(
+/** Returns the results by leader fault. */
+async function measureNetwork(
   { bundle, faults, validators }: Contender,
   { changes }: ConnectSettings,
   controlPlane: string,

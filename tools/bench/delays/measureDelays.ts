@@ -7,7 +7,6 @@ import { eachCall } from "../../../test/lab/eachCall.ts";
 import { eventually, longPatience } from "../../../test/lab/eventually.ts";
 import { AgentsOnServer } from "../../../test/lab/fleet/AgentsOnServer.ts";
 import type { Figure } from "../Figure.ts";
-import { summarize } from "../measure/summarize.ts";
 import { timeOf } from "../measure/timeOf.ts";
 
 interface DelaySettings {
@@ -71,8 +70,8 @@ export async function measureDelays(
   settings: DelaySettings,
   say: (line: string) => void,
 ): Promise<readonly Figure[]> {
-  const figure = (what: string, values: readonly number[], bar: number): Figure => {
-    return { part: "delays", what, of: "agent", unit: "ms", values, bar };
+  const figure = (what: string, values: readonly number[]): Figure => {
+    return { part: "delays", what, of: "agent", unit: "ms", values };
   };
   const scene = await AgentsOnServer.install(control);
   try {
@@ -85,9 +84,9 @@ export async function measureDelays(
     const published = await publications(scene, settings);
     say("a minute at rest");
     return [
-      figure("from winning the Lease to the first write", first, 200),
-      figure("from a slice's change to the list, p99", [summarize(published).p99], 1_500),
-      figure("oldest watch cache at rest", [await oldestCache(scene)], 30_500),
+      figure("from winning the Lease to the first write", first),
+      figure("from a slice's change to the list", published),
+      figure("oldest watch cache at rest", [await oldestCache(scene)]),
     ];
   } finally {
     await scene.close();

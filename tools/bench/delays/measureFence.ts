@@ -69,11 +69,16 @@ export async function measureFence(
     return (["renewal", "publication"] as const).flatMap((write) => [
       {
         ...common,
-        what: `${write}, against one without the fence`,
+        what: `${write}, ÷ one without the admission policies`,
         unit: "x",
         values: [fenced[write] / free[write]],
       },
-      { ...common, what: `added to a ${write}`, unit: "ms", values: [fenced[write] - free[write]] },
+      {
+        ...common,
+        what: `time that the admission policies add to a ${write}`,
+        unit: "ms",
+        values: [fenced[write] - free[write]],
+      },
     ]);
   } finally {
     await cluster.close();

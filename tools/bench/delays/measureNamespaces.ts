@@ -31,14 +31,13 @@ export async function measureNamespaces(
   const many = await measure(namespaces);
   const common = { part: "namespaces", of: "webhook" };
   return [
-    { ...common, what: "from a change to the only copy", unit: "s", values: one.seconds, bar: 1 },
+    { ...common, what: "from a change to the only copy", unit: "s", values: one.seconds },
     {
       ...common,
       what: `from a change to all ${namespaces} copies`,
       unit: "s",
       values: many.seconds,
-      bar: 30,
     },
-    { ...common, what: "resident memory meanwhile", unit: "MB", values: [many.resident / 1e6], bar: 150 },
+    { ...common, what: "resident memory meanwhile", unit: "MB", values: [many.resident / 1e6] },
   ];
 }

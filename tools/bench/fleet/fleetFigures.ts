@@ -1,22 +1,17 @@
 import type { Figure } from "../Figure.ts";
-import { summarize } from "../measure/summarize.ts";
 import type { Change, Crowd } from "./measureCrowd.ts";
 import type { Plain } from "./measurePlain.ts";
 import type { Rates } from "./ServerMeter.ts";
 
-/** The fleet that the bars are for. */
-const barred = 1_000;
-
 /** The cost of one validator's change, and of a failover. */
 export function changeFigures(size: number, { changes, takeOvers }: Crowd): Figure[] {
-  const bars = size === barred ? { bar: 20_000, aim: 3_000 } : {};
-  const figure = (what: string, unit: string, values: readonly number[], limits = {}): Figure => {
-    return { part: "fleet", what: `fleet of ${size}, ${what}`, of: "agent", unit, values, ...limits };
+  const figure = (what: string, unit: string, values: readonly number[]): Figure => {
+    return { part: "fleet", what: `fleet of ${size}, ${what}`, of: "agent", unit, values };
   };
-  const change = (what: string, unit: string, read: (one: Change) => number, limits = {}): Figure =>
-    figure(`a change, ${what}`, unit, changes.map(read), limits);
+  const change = (what: string, unit: string, read: (one: Change) => number): Figure =>
+    figure(`a change, ${what}`, unit, changes.map(read));
   return [
-    change("bytes to each", "B", ({ bytes }) => bytes, bars),
+    change("bytes to each", "B", ({ bytes }) => bytes),
     change("list requests", "", ({ requests }) => requests),
     change("seen by all", "s", ({ seconds }) => seconds),
     change("processor time of each", "ms", ({ agentTime }) => agentTime),
@@ -43,7 +38,6 @@ export function restFigures(size: number, { rest, agentRest }: Crowd, plain: Pla
       { ...figure, of: "plain", values: plain.rest.map(of) },
     ];
   };
-  const theirs = summarize(plain.rest.map(({ bytes }) => bytes)).median;
   return [
     ...pair("requests", "/s", ({ requests }) => requests),
     ...pair("bytes", "KB/s", ({ bytes }) => bytes / 1000),
@@ -54,14 +48,6 @@ export function restFigures(size: number, { rest, agentRest }: Crowd, plain: Pla
       of: "agent",
       unit: "millicores",
       values: agentRest,
-    },
-    {
-      part: "fleet",
-      what: `fleet of ${size}, times fewer bytes than the plain pattern`,
-      of: "agent",
-      unit: "x",
-      values: rest.map(({ bytes }) => theirs / bytes),
-      ...(size === barred && { bar: 1_500, aim: 3_000, limits: "at least" }),
     },
   ];
 }

@@ -50,10 +50,10 @@ const period = 60_000;
 /** Milliseconds to keep counting after all agents saw a change. */
 const aftermath = 3_000;
 
-/** Measures a fleet at rest for `rounds` periods, then during single address changes, then kills two leaders in turn. */
+/** Measures a fleet at rest for a period, then during single address changes, then kills the leader. */
 export async function measureCrowd(
   scene: CrowdScene,
-  { rounds, changes }: { readonly rounds: number; readonly changes: number },
+  { changes }: { readonly changes: number },
   say: (line: string) => void,
 ): Promise<Crowd> {
   const { agents, fleet, server } = scene;
@@ -61,20 +61,16 @@ export async function measureCrowd(
   const crowd = new AgentCrowd(server.kubeconfig, fleet.pods(agents));
   try {
     await crowd.started();
-    say(`at rest for ${(settling + rounds * period) / 1000} s`);
+    say(`at rest for ${(settling + period) / 1000} s`);
     await pass(settling);
-    const rest: Rates[] = [];
-    const agentRest: number[] = [];
-    for (let round = 1; round <= rounds; round += 1) {
-      const [from, before] = [await scene.meter.read(), await crowd.processorTime()];
-      await pass(period);
-      agentRest.push(((await crowd.processorTime()) - before) / agents / (period / 1000));
-      rest.push(rates(from, await scene.meter.read(), scene.ownBytes));
-    }
-    say(`${changes} changes, then two failovers`);
+    const [from, before] = [await scene.meter.read(), await crowd.processorTime()];
+    await pass(period);
+    const agentRest = [((await crowd.processorTime()) - before) / agents / (period / 1000)];
+    const rest = [rates(from, await scene.meter.read(), scene.ownBytes)];
+    say(`${changes} changes, then a failover`);
     const changed: Change[] = [];
     for (let round = 1; round <= changes; round += 1) changed.push(await change(scene, crowd, rest, round));
-    const takeOvers = [await takeOver(scene, crowd), await takeOver(scene, crowd)];
+    const takeOvers = [await takeOver(scene, crowd)];
     return { rest, agentRest, changes: changed, takeOvers };
   } finally {
     await crowd.stop();

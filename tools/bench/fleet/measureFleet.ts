@@ -1,11 +1,7 @@
 import { setTimeout as pass } from "node:timers/promises";
-import { HttpKubeApi } from "../../../lib/kube/http/HttpKubeApi.ts";
-import { loadKubeConnection } from "../../../lib/kube/loadKubeConnection.ts";
-import { systemClock as clock } from "../../../lib/runtime/Clock.ts";
 import { AuditLog } from "../../../test/lab/fleet/AuditLog.ts";
-import { ValidatorFleet } from "../../../test/lab/fleet/ValidatorFleet.ts";
 import type { Figure } from "../Figure.ts";
-import { openServer } from "../server/openServer.ts";
+import { type BenchServer, onServer } from "../server/openServer.ts";
 import { changeFigures, restFigures } from "./fleetFigures.ts";
 import { type CrowdScene, measureCrowd } from "./measureCrowd.ts";
 import { measurePlain } from "./measurePlain.ts";
@@ -16,8 +12,6 @@ import { mostValidators, weighDocument } from "./weighDocument.ts";
 interface FleetSettings {
   /** Fleet sizes. Each validator has an agent. */
   readonly fleets: readonly number[];
-  /** Number of periods measured at rest. */
-  readonly rounds: number;
   /** Address changes in each fleet. */
   readonly changes: number;
 }
@@ -35,10 +29,10 @@ export async function measureFleet(
 ): Promise<readonly Figure[]> {
   const figures: Figure[] = [];
   for (const agents of settings.fleets)
-    await onServer(controlPlane, agents, async (scene) => {
+    await onFleet(controlPlane, agents, async (scene) => {
       const crowd = await measureCrowd(scene, settings, say);
       say("pods that poll");
-      const plain = await measurePlain(scene, settings.rounds);
+      const plain = await measurePlain(scene);
       figures.push(...restFigures(agents, crowd, plain), ...changeFigures(agents, crowd));
     });
   for (const count of simulated) {
@@ -52,28 +46,22 @@ export async function measureFleet(
   ];
 }
 
-async function onServer(
+function onFleet(
   controlPlane: string,
   agents: number,
-  work: (scene: CrowdScene) => Promise<unknown>,
+  work: (scene: CrowdScene) => Promise<void>,
 ): Promise<void> {
-  const server = await openServer(controlPlane, agents, { auditPolicy: AuditLog.policy });
-  const connection = loadKubeConnection({ clock, kubeconfig: server.kubeconfig });
-  const api = new HttpKubeApi({ clock, connection });
-  try {
-    const fleet = new ValidatorFleet(api, "validators");
+  const measure = async (server: BenchServer): Promise<void> => {
     const meter = new ServerMeter(server);
-    await work({ server, fleet, meter, ownBytes: await ownBytes(meter), agents });
-  } finally {
-    api.close();
-    await server.close();
-  }
+    await work({ server, fleet: server.fleet, meter, ownBytes: await ownBytes(meter), agents });
+  };
+  return onServer(controlPlane, agents, measure, { auditPolicy: AuditLog.policy });
 }
 
-/** Bytes a second of the server's own Lease, over two of its renewals. */
+/** Bytes a second of the server's own Lease, over one of its renewals. */
 async function ownBytes(meter: ServerMeter): Promise<number> {
   const from = await meter.read();
-  await pass(20_000);
+  await pass(10_000);
   const to = await meter.read();
   return (to.leaseBytes - from.leaseBytes) / ((to.at - from.at) / 1000);
 }

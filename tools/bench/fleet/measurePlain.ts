@@ -4,8 +4,8 @@ import { Program } from "../measure/Program.ts";
 import { rates, type Rates } from "./ServerMeter.ts";
 import type { CrowdScene } from "./measureCrowd.ts";
 
-/** The most GETs per period that two cores can serve. */
-const most = 10_000;
+/** GETs per period. Two cores can serve about twice as many. */
+const most = 5_000;
 const period = 30_000;
 
 export interface Plain {
@@ -16,21 +16,19 @@ export interface Plain {
 }
 
 /** Measures the plain pattern: each pod lists the validators and gets each one every 30 s. */
-export async function measurePlain(scene: CrowdScene, rounds: number): Promise<Plain> {
+export async function measurePlain(scene: CrowdScene): Promise<Plain> {
   const { server, meter, ownBytes, agents } = scene;
-  const pods = Math.min(agents, Math.floor(most / agents));
+  const pods = Math.max(1, Math.min(agents, Math.floor(most / agents)));
   const flags = [`--kubeconfig=${server.kubeconfig}`, `--count=${pods}`];
   const program = new Program(process.execPath, ["tools/bench/pollers/main.ts", ...flags], {});
   const took: number[] = [];
   program.onLine((line) => took.push((JSON.parse(line) as { readonly seconds: number }).seconds));
   try {
-    await eventually("each pod has looked once", 120_000, () => took.length >= pods);
-    const rest: Rates[] = [];
-    for (let round = 1; round <= rounds; round += 1) {
-      const from = await meter.read();
-      await pass(period);
-      rest.push(times(rates(from, await meter.read(), ownBytes), agents / pods));
-    }
+    // The pods start evenly over a period, so the load is steady once the first has finished.
+    await eventually("a pod has polled once", 120_000, () => took.length > 0);
+    const from = await meter.read();
+    await pass(period);
+    const rest = [times(rates(from, await meter.read(), ownBytes), agents / pods)];
     if (Math.max(...took) > period / 1000)
       throw new Error(`a look took ${Math.max(...took)} s, longer than its period`);
     return { pods, rest };

@@ -13,26 +13,21 @@ export function growthPanels(figures: readonly Figure[]): readonly LinePanel[] {
       .filter((figure) => figure.what === what && figure.at !== undefined)
       .map(({ at = 0, values }) => ({ x: at, y: summarize(values).median })),
   });
-  const both = (what: string) => [line("leader", `${what}, leader`), line("follower", `${what}, follower`)];
+  const both = (what: string) => [
+    line("leader", `${what}, leader`),
+    line("any other agent", `${what}, follower`),
+  ];
   return [
-    {
-      title: "Agent: memory, MB",
-      lines: [
-        line("resident, leader", "resident memory, leader"),
-        line("resident, follower", "resident memory, follower"),
-        line("anonymous, leader", "anonymous memory, leader"),
-        line("anonymous, follower", "anonymous memory, follower"),
-      ],
-    },
-    { title: "Agent: processor at rest, millicores", lines: both("processor at rest") },
+    { title: "Anonymous memory of an agent, MB", lines: both("anonymous memory") },
+    { title: "CPU of an agent at rest, millicores", lines: both("processor at rest") },
     {
       title: "Size of the list, bytes",
       lines: [line("in the ConfigMap", "document")],
       limit: { name: "a ConfigMap holds 1 MiB", y: configMap },
     },
     {
-      title: "Webhook: review of 10 KB, 8 connections, ms",
-      lines: [line("p50", "review of 10 KB, p50"), line("p99", "review of 10 KB, p99")],
+      title: "Time for the webhook to answer, ms",
+      lines: [line("median", "review of 10 KB, p50"), line("99th percentile", "review of 10 KB, p99")],
     },
   ];
 }

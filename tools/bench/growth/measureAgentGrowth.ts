@@ -1,6 +1,5 @@
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { setTimeout as pass } from "node:timers/promises";
 import type { Lease } from "../../../lib/kube/election/Lease.ts";
 import type { ConfigMap } from "../../../lib/kube/KubeObject.ts";
 import { peersObjects } from "../../../test/lab/peersObjects.ts";
@@ -9,62 +8,46 @@ import { measureAgentRest } from "../agent/measureAgentRest.ts";
 import type { Rest } from "../agent/measureRest.ts";
 import { type BenchServer, openServer } from "../server/openServer.ts";
 
-export interface GrowthSettings {
-  /** Rounds for each number of validators. */
-  readonly rounds: number;
-  /** How long the webhook is under load. */
-  readonly loadSeconds: number;
-}
-
 /** How long idle CPU time is measured: one whole discovery interval. */
 const restSeconds = 30;
 
 export interface AgentGrowth {
   readonly validators: number;
-  /** One entry per round. */
-  readonly leader: readonly Rest[];
-  readonly follower: readonly Rest[];
+  readonly leader: Rest;
+  readonly follower: Rest;
   /** Bytes of the ConfigMap's values, as published. */
   readonly document: number;
 }
 
-/** Measures a leader and a follower with a healthy Core, on a kube-apiserver with a growing number of validators. */
+/** Milliseconds between the starts of two sizes, so that they do not hold each other up. */
+const startEvery = 3_000;
+
+/** Measures a leader and a follower with a healthy Core for each number of validators, side by side on a server each. */
 export async function measureAgentGrowth(
   sizes: readonly number[],
-  settings: GrowthSettings,
   controlPlane: string,
   say: (line: string) => void,
 ): Promise<readonly AgentGrowth[]> {
-  const directory = await mkdtemp(join(tmpdir(), "bench-"));
-  const server = await openServer(controlPlane, 0);
-  const growth: AgentGrowth[] = [];
+  const servers = new Map<number, BenchServer>();
   try {
-    let created = 0;
     for (const validators of sizes) {
-      await server.fleet.create(validators, created);
-      created = validators;
-      const rounds: { readonly leader: Rest; readonly follower: Rest }[] = [];
-      for (let round = 1; round <= settings.rounds; round += 1) {
-        say(`${validators} validators, round ${round} of ${settings.rounds}`);
-        const mount = join(directory, `${validators}-${round}`);
-        rounds.push(await oneRound(server, mount, validators));
-      }
-      const leader = rounds.map((round) => round.leader);
-      const follower = rounds.map((round) => round.follower);
-      growth.push({ validators, leader, follower, document: await documentBytes(server) });
+      say(`a server with ${validators} validators`);
+      servers.set(validators, await openServer(controlPlane, validators));
     }
+    say("a leader and a follower at rest on each");
+    const measuring = [...servers].map(async ([validators, server], index) => {
+      await pass(index * startEvery);
+      return measureSize(server, validators);
+    });
+    await Promise.allSettled(measuring);
+    return await Promise.all(measuring);
   } finally {
-    await server.close();
-    await rm(directory, { recursive: true, force: true });
+    for (const server of servers.values()) await server.close();
   }
-  return growth;
 }
 
-async function oneRound(
-  server: BenchServer,
-  directory: string,
-  validators: number,
-): Promise<{ readonly leader: Rest; readonly follower: Rest }> {
+async function measureSize(server: BenchServer, validators: number): Promise<AgentGrowth> {
+  const { directory } = server;
   const settings = { restSeconds, validators, maxDialedPeers: 8 };
   // In a small fleet the follower is a candidate, too: the leader must hold the Lease from before its start to its end.
   const following = published(server, validators).then(() =>
@@ -72,7 +55,12 @@ async function oneRound(
   );
   const leading = measureAgentRest(settings, server, join(directory, "leader"), "leader", following);
   await Promise.allSettled([leading, following]);
-  return { leader: await leading, follower: await following };
+  return {
+    validators,
+    leader: await leading,
+    follower: await following,
+    document: await documentBytes(server),
+  };
 }
 
 async function published(server: BenchServer, validators: number): Promise<void> {

@@ -3,8 +3,8 @@ import { maxListBytes } from "../../../agent/discover/plan/planPeers.ts";
 import type { Peer } from "../../../lib/contract/Peer.ts";
 import { makeValidator } from "../../../test/agent/apply/makeValidator.ts";
 import type { Figure } from "../Figure.ts";
-import { type AgentGrowth, type GrowthSettings, measureAgentGrowth } from "./measureAgentGrowth.ts";
-import { measureWebhookGrowth, type WebhookGrowth } from "./measureWebhookGrowth.ts";
+import { type AgentGrowth, measureAgentGrowth } from "./measureAgentGrowth.ts";
+import { type GrowthSettings, measureWebhookGrowth, type WebhookGrowth } from "./measureWebhookGrowth.ts";
 
 /** The most validators of this kind that a list holds. */
 export function findMost(make: (index: number) => Peer): number {
@@ -23,9 +23,6 @@ export function findMost(make: (index: number) => Peer): number {
 
 const part = "growth";
 
-/** Numbers of validators. */
-const sizes = [3, 30, 300, 1_000, 3_000];
-
 /** The Kubernetes limit on the names of StatefulSet pods and namespaces. */
 const longestName = 63;
 
@@ -37,8 +34,8 @@ export async function measureGrowth(
   controlPlane: string,
   say: (line: string) => void,
 ): Promise<readonly Figure[]> {
-  const agents = await measureAgentGrowth(sizes, settings, controlPlane, say);
-  const webhooks = await measureWebhookGrowth(sizes, settings, controlPlane, say);
+  const agents = await measureAgentGrowth(settings.lists, controlPlane, say);
+  const webhooks = await measureWebhookGrowth(settings, controlPlane, say);
   const most = (what: string, make: Parameters<typeof findMost>[0]): Figure => {
     return { part, what: `validators in 1 MiB, ${what}`, of: "agent", unit: "", values: [findMost(make)] };
   };
@@ -55,19 +52,19 @@ function longNamed(index: number): ReturnType<typeof makeValidator> {
   return makeValidator(index, { name, pod: name, namespace: name, networkPassphrase: testnet });
 }
 
-/** Figures at one number of validators, a value for each of `rounds`. */
-function figures<T>(of: string, at: number, rounds: readonly T[]) {
-  return (what: string, unit: string, read: (round: T) => number): Figure => {
-    return { part, what, of, at, unit, values: rounds.map(read) };
+/** Makes the figures of one measurement at one number of validators. */
+function figures<T>(of: string, at: number, measured: T) {
+  return (what: string, unit: string, read: (measured: T) => number): Figure => {
+    return { part, what, of, at, unit, values: [read(measured)] };
   };
 }
 
 function agentFigures({ validators, leader, follower, document }: AgentGrowth): Figure[] {
   const each = { leader, follower };
   return [
-    figures("agent", validators, [document])("document", "bytes", (bytes) => bytes),
-    ...Object.entries(each).flatMap(([who, rests]) => {
-      const figure = figures("agent", validators, rests);
+    figures("agent", validators, document)("document", "bytes", (bytes) => bytes),
+    ...Object.entries(each).flatMap(([who, rest]) => {
+      const figure = figures("agent", validators, rest);
       return [
         figure(`resident memory, ${who}`, "MB", ({ resident }) => resident),
         figure(`anonymous memory, ${who}`, "MB", ({ anonymous }) => anonymous),
@@ -78,11 +75,11 @@ function agentFigures({ validators, leader, follower, document }: AgentGrowth): 
   ];
 }
 
-function webhookFigures({ validators, loads, memory }: WebhookGrowth): Figure[] {
-  const figure = figures("webhook", validators, loads);
+function webhookFigures({ validators, load, memory }: WebhookGrowth): Figure[] {
+  const figure = figures("webhook", validators, load);
   return [
     figure("review of 10 KB, p50", "ms", ({ p50 }) => p50),
     figure("review of 10 KB, p99", "ms", ({ p99 }) => p99),
-    figures("webhook", validators, [memory])("resident memory, webhook", "MB", ({ resident }) => resident),
+    figures("webhook", validators, memory)("resident memory, webhook", "MB", ({ resident }) => resident),
   ];
 }

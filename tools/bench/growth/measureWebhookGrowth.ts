@@ -12,11 +12,17 @@ import type { Memory } from "../measure/Program.ts";
 import { openWebhookPlane } from "../webhook/openWebhookPlane.ts";
 import { ownContender } from "../webhook/ownContender.ts";
 import { type LoadResult, runLoad } from "../webhook/runLoad.ts";
-import type { GrowthSettings } from "./measureAgentGrowth.ts";
+
+export interface GrowthSettings {
+  /** Numbers of validators. */
+  readonly lists: readonly number[];
+  /** How long the webhook is under load. */
+  readonly loadSeconds: number;
+}
 
 export interface WebhookGrowth {
   readonly validators: number;
-  readonly loads: readonly LoadResult[];
+  readonly load: LoadResult;
   readonly memory: Memory;
 }
 
@@ -30,7 +36,6 @@ const name = "stellar-peers";
 
 /** Measures the webhook on 10 KB reviews while its provisioner copies a growing list into a namespace. */
 export async function measureWebhookGrowth(
-  sizes: readonly number[],
   settings: GrowthSettings,
   controlPlane: string,
   say: (line: string) => void,
@@ -46,14 +51,22 @@ export async function measureWebhookGrowth(
       const [ca, body] = [join(directory, "ca.crt"), join(directory, "review.json")];
       await writeFile(ca, target.ca);
       await writeFile(body, makeReview(10_000));
-      for (const [index, validators] of sizes.entries()) {
+      for (const [index, validators] of settings.lists.entries()) {
         say(`the webhook with ${validators} validators`);
         await publish(plane, validators, `1.${index + 1}`);
-        const loads: LoadResult[] = [];
         const { port, path } = target;
-        const load = { port, path, ca, body, connections: 8, warm: 1, seconds: settings.loadSeconds };
-        for (let round = 1; round <= settings.rounds; round += 1) loads.push(await runLoad(load));
-        growth.push({ validators, loads, memory: await program.memory() });
+        // The first load also has to get the code compiled.
+        const warm = index === 0 ? 5 : 1;
+        const load = await runLoad({
+          port,
+          path,
+          ca,
+          body,
+          connections: 8,
+          warm,
+          seconds: settings.loadSeconds,
+        });
+        growth.push({ validators, load, memory: await program.memory() });
       }
     } finally {
       await program.stop();

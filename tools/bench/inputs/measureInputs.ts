@@ -13,9 +13,9 @@ function timeOfCall(call: Call): number {
   return performance.now() - began;
 }
 
-function ratio(what: string, of: string, bar: number, ordinary: Call, hostile: Call): Figure {
+function ratio(what: string, of: string, ordinary: Call, hostile: Call): Figure {
   const values = Array.from({ length: rounds }, () => timeOfCall(hostile) / timeOfCall(ordinary));
-  return { part: "inputs", what, of, unit: "x", values, bar };
+  return { part: "inputs", what, of, unit: "x", values };
 }
 
 function redactor(text: string): Call {
@@ -25,7 +25,7 @@ function redactor(text: string): Call {
 }
 
 /**
- * How much longer a hostile input takes than an ordinary one. Quadratic work misses these bars many times over. A ratio
+ * How much longer a hostile input takes than an ordinary one. Quadratic work shows as a ratio in the hundreds. A ratio
  * below 1 means that the product gives up on the input early.
  */
 export function measureInputs(): readonly Figure[] {
@@ -34,25 +34,22 @@ export function measureInputs(): readonly Figure[] {
     ratio(
       "pod with 10,000 different resources, against 50",
       "webhook",
-      20,
       crowdedPodPlanner((_, resource) => `example.org/r${resource}`),
       crowdedPodPlanner((container, resource) => `example.org/r${container}-${resource}`),
     ),
     ratio(
       "selectors of 16,000 values, against 10",
       "webhook",
-      10,
       longSelectorsPlanner(10),
       longSelectorsPlanner(16_000),
     ),
-    ratio("redacting starts of tokens, against a usual log", "cli", 20, ordinaryLine, redactor("eyJ-")),
+    ratio("redacting starts of tokens, against a usual log", "cli", ordinaryLine, redactor("eyJ-")),
     ratio(
       "redacting an endless password, against a usual log",
       "cli",
-      20,
       ordinaryLine,
       redactor("://".padEnd(100_000, ":")),
     ),
-    ratio("redacting colons, against a usual log", "cli", 20, ordinaryLine, redactor(":")),
+    ratio("redacting colons, against a usual log", "cli", ordinaryLine, redactor(":")),
   ];
 }

@@ -75,9 +75,9 @@ function palette(...colours: readonly string[]): string {
     .join("");
 }
 
-const style = `text{fill:#343a40}.grid{stroke:#dee2e6}.limit{stroke:#c92a2a}.limitText{fill:#c92a2a}
+const style = `.page{fill:#fff}text{fill:#343a40}.grid{stroke:#dee2e6}.limit{stroke:#c92a2a}.limitText{fill:#c92a2a}
 .line{fill:none;stroke-width:2}${palette("#0b7285", "#d9480f", "#5f3dc4", "#2b8a3e")}
-@media (prefers-color-scheme:dark){text{fill:#dee2e6}.grid{stroke:#495057}.limit{stroke:#ff8787}.limitText{fill:#ff8787}
+@media (prefers-color-scheme:dark){.page{fill:#0d1117}text{fill:#dee2e6}.grid{stroke:#495057}.limit{stroke:#ff8787}.limitText{fill:#ff8787}
 ${palette("#3bc9db", "#ffa94d", "#b197fc", "#8ce99a")}}`;
 
 function number(value: number): string {
@@ -152,6 +152,7 @@ export function drawLines(title: string, below: string, panels: readonly LinePan
   return `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${2 * width} ${bottom + 8}" font-family="sans-serif" font-size="12" role="img">
 <title>${escapeXml(title)}</title>
 <style>${style}</style>
+<rect class="page" width="${2 * width}" height="${bottom + 8}"/>
 <text x="8" y="22" font-size="14">${escapeXml(title)}</text>
 ${panels.map((panel, index) => drawPanel(panel, index)).join("\n")}
 <text x="${inner.left}" y="${bottom - 8}">${escapeXml(below)}</text>

@@ -8,18 +8,18 @@ import { slicesOfService } from "../../../test/lab/slicesOfService.ts";
 import { emptyCluster, provisionSettings } from "../../../test/webhook/provision/emptyCluster.ts";
 import { planServices } from "../../../webhook/provision/plan/planServices.ts";
 import type { Figure } from "../Figure.ts";
-import { type BenchServer, openServer } from "../server/openServer.ts";
+import { type BenchServer, onServer } from "../server/openServer.ts";
 import { MeasuredAgent } from "./MeasuredAgent.ts";
 
 const part = "scale";
 const call = { signal: neverAborted };
 const namespace = "validators";
 
-/** 150,000 endpoints. */
-const unrelated = { slices: 1_500, endpointsEach: 100, changesPerSecond: 50, seconds: 60 };
+/** 150,000 endpoints, of which those in `changing` slices change. */
+const unrelated = { slices: 1_500, changing: 100, endpointsEach: 100, changesPerSecond: 50 };
 
 /** Changes before and during the count, and the milliseconds between two. */
-const changes = { warmUp: 20, counted: 40, pause: 250 };
+const changes = { warmUp: 10, counted: 30, pause: 250 };
 
 function range(count: number): readonly number[] {
   return Array.from({ length: count }, (_, index) => index);
@@ -62,14 +62,30 @@ function nodesOf(count: number): readonly KubeObject[] {
   return range(count).map((index) => objects.node(`v${index}`, { namespace }));
 }
 
-/** Changes the unrelated slices at an even pace. Returns the changes a second that the server took. */
-async function churn(server: BenchServer): Promise<number> {
-  const { changesPerSecond, seconds, slices } = unrelated;
+/** An unrelated slice, whose first endpoint has moved `moves` times. */
+function unrelatedSlice(slice: number, moves = 0): KubeObject {
+  const endpoints = range(unrelated.endpointsEach).map((index) => {
+    const generation = index === 0 && moves > 0 ? 200 + (moves % 2) : 100 + Math.floor(slice / 500);
+    return objects.endpoint(fleetAddress((slice % 500) * 100 + index, generation), {
+      pod: `web${slice}-${index}`,
+    });
+  });
+  return objects.slice(`web${slice}`, endpoints, { namespace });
+}
+
+/**
+ * Changes unrelated slices at an even pace, and returns the changes a second that the server accepted. It replaces whole
+ * slices and clears their managed fields, because patches and field tracking cost the server several times as much.
+ */
+async function churn({ api }: BenchServer, seconds: number): Promise<number> {
+  const { changesPerSecond, changing } = unrelated;
   const began = performance.now();
   await Readable.from(range(changesPerSecond * seconds)).forEach(
     async (turn: number) => {
       await pass(Math.max(0, began + (turn * 1_000) / changesPerSecond - performance.now()));
-      await moveEndpoint(server, `web${turn % slices}-x1`, 0, fleetAddress(turn, 200));
+      const slice = unrelatedSlice(turn % changing, 1 + Math.floor(turn / changing));
+      const metadata = { ...slice.metadata, managedFields: [{}] };
+      await api.update({ ...slice, metadata }, call);
     },
     { concurrency: 8 },
   );
@@ -77,54 +93,33 @@ async function churn(server: BenchServer): Promise<number> {
 }
 
 /** Two agents at the same time, on two servers. The unrelated endpoints are in the validators' own namespace. */
-async function measureUnrelated(empty: BenchServer, busy: BenchServer): Promise<readonly Figure[]> {
-  const endpointsOf = (slice: number): readonly unknown[] =>
-    range(unrelated.endpointsEach).map((index) =>
-      objects.endpoint(fleetAddress((slice % 500) * 100 + index, 100 + Math.floor(slice / 500)), {
-        pod: `web${slice}-${index}`,
-      }),
-    );
+async function measureUnrelated(
+  empty: BenchServer,
+  busy: BenchServer,
+  seconds: number,
+): Promise<readonly Figure[]> {
   await createAll(
     busy,
-    range(unrelated.slices).map((slice) => objects.slice(`web${slice}`, endpointsOf(slice), { namespace })),
+    range(unrelated.slices).map((slice) => unrelatedSlice(slice)),
   );
   for (const server of [empty, busy]) await createAll(server, [...nodesOf(3), ...slicesOfValidators(3)]);
   const agents = await Promise.all([empty, busy].map((server) => MeasuredAgent.start(server, 3)));
   try {
-    const rate = await churn(busy);
-    const costs = await Promise.all(
-      agents.map(async ({ program, proxy }) => ({
-        memory: [(await program.memory()).resident, "MB"] as const,
-        "processor time": [await program.processorTime(), "ms"] as const,
-        "API bytes": [proxy.answered, "B"] as const,
-      })),
-    );
-    const figures = (["memory", "processor time", "API bytes"] as const).flatMap(
-      (what): readonly Figure[] => {
-        const [[alone, unit] = [NaN, ""], [beside] = [NaN]] = costs.map((cost) => cost[what]);
-        return [
-          { part, what: `${what} since the start`, of: "agent in an empty cluster", unit, values: [alone] },
-          {
-            part,
-            what: `${what} since the start`,
-            of: "agent beside 150,000 endpoints",
-            unit,
-            values: [beside],
-          },
-          {
-            part,
-            what: `${what}, beside them over alone`,
-            of: "agent",
-            unit: "times",
-            values: [beside / alone],
-            bar: 1.1,
-          },
-        ];
-      },
-    );
+    const rate = await churn(busy, seconds);
+    const costs = agents.map(async ({ program, proxy }, index) => {
+      const of = index === 0 ? "agent in an empty cluster" : "agent beside 150,000 endpoints";
+      const figure = (what: string, unit: string, value: number): Figure => {
+        return { part, what: `${what} since the start`, of, unit, values: [value] };
+      };
+      return [
+        figure("memory", "MB", (await program.memory()).resident),
+        figure("processor time", "ms", await program.processorTime()),
+        figure("API bytes", "B", proxy.answered),
+      ];
+    });
     return [
       { part, what: "changes of unrelated slices", of: "server", unit: "a second", values: [rate] },
-      ...figures,
+      ...(await Promise.all(costs)).flat(),
     ];
   } finally {
     await Promise.all(agents.map((agent) => agent.stop()));
@@ -178,41 +173,24 @@ async function measureChanges(
       values: [await measureChange(server, at)],
     });
   }
-  const [few = NaN, many = NaN] = times.flatMap(({ values }) => values);
-  return [
-    ...times,
-    {
-      part,
-      what: `${what}, 1,000 over 10`,
-      of: `agent, ${fleet}`,
-      unit: "times",
-      values: [many / few],
-      bar: 5,
-    },
-  ];
-}
-
-async function onServer<T>(binaries: string, measure: (server: BenchServer) => Promise<T>): Promise<T> {
-  const server = await openServer(binaries, 0);
-  try {
-    return await measure(server);
-  } finally {
-    await server.close();
-  }
+  return times;
 }
 
 /** Whether an agent's cost follows the validators and not the cluster, and the size of a change and not of the fleet. */
 export async function measureScale(
+  { churnSeconds }: { readonly churnSeconds: number },
   binaries: string,
   say: (line: string) => void,
 ): Promise<readonly Figure[]> {
   say("beside 150,000 unrelated endpoints");
   const figures = [
-    ...(await onServer(binaries, (empty) => onServer(binaries, (busy) => measureUnrelated(empty, busy)))),
+    ...(await onServer(binaries, 0, (empty) =>
+      onServer(binaries, 0, (busy) => measureUnrelated(empty, busy, churnSeconds)),
+    )),
   ];
   for (const fleet of ["labeled pods", "StellarNodes"] as const) {
     say(`one change among ${fleet}`);
-    figures.push(...(await onServer(binaries, (server) => measureChanges(server, fleet))));
+    figures.push(...(await onServer(binaries, 0, (server) => measureChanges(server, fleet))));
   }
   return figures;
 }

@@ -41,3 +41,18 @@ export async function openServer(
   }
   return { ...started.running, port: Number(new URL(url).port), api, fleet, close };
 }
+
+/** Runs `measure` on a new server with this many validators, and closes the server. */
+export async function onServer<T>(
+  binaries: string,
+  validators: number,
+  measure: (server: BenchServer) => Promise<T>,
+  options: ControlPlaneOptions = {},
+): Promise<T> {
+  const server = await openServer(binaries, validators, options);
+  try {
+    return await measure(server);
+  } finally {
+    await server.close();
+  }
+}

@@ -29,15 +29,14 @@ export interface LoadPlan {
   readonly seconds: number;
 }
 
-const settling = 4_000;
+const settling = 3_000;
 
-/** Seconds of unmeasured warm-up before each load. */
-const warming = 1;
+/** Seconds of unmeasured calls: for a new process, until its code is compiled, and before each load. */
+const warming = { process: 4, load: 0.2 };
 
 /**
  * Measures newly started webhooks for one round: idle, under each load, and afterward. They take turns under each load,
- * so that background activity affects them all. The first load also runs once as a warm-up; otherwise only that load
- * would hit mostly uncompiled code.
+ * so that background activity affects them all.
  */
 export async function measureRound(
   webhooks: readonly RunningWebhook[],
@@ -56,7 +55,8 @@ export async function measureRound(
     plan.connections.map((connections) => ({ size, review, connections, seconds: plan.seconds })),
   );
   for (const load of loads.slice(0, 1))
-    for (const { webhook } of entrants) await measureCell(webhook, load, directory);
+    for (const { webhook } of entrants)
+      await measureCell(webhook, { ...load, connections: 8, seconds: warming.process }, directory);
   for (const load of loads)
     for (const { webhook, cells } of entrants) cells.push(await measureCell(webhook, load, directory));
   await pass(settling);
@@ -83,7 +83,7 @@ async function measureCell(
   await writeFile(body, review);
   const { port, path } = target;
   const before = await program.processorTime();
-  const result = await runLoad({ port, path, ca, body, connections, warm: warming, seconds });
+  const result = await runLoad({ port, path, ca, body, connections, warm: warming.load, seconds });
   const spent = (await program.processorTime()) - before;
   return { connections, size, processor: spent / result.allCalls, result };
 }

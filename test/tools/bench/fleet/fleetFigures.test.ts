@@ -7,10 +7,14 @@ function received(bytes: number): Rates {
   return { requests: 0, bytes, otherBytes: 0, millicores: 0 };
 }
 
-it("each period of a fleet is compared with the median of polling pods, and only a thousand agents have a bar", () => {
-  const crowd = { rest: [10, 20].map(received), agentRest: [], changes: [], takeOvers: [] };
-  const plain = { pods: 10, rest: [1_000, 2_000, 9_000].map(received) };
-  const ratio = (size: number) => restFigures(size, crowd, plain).find(({ unit }) => unit === "x");
-  assert.deepEqual(ratio(1_000)?.values, [200, 100]);
-  assert.deepEqual([ratio(1_000)?.bar, ratio(100)?.bar], [1_500, undefined]);
+it("agents and polling pods have the same figures, in KB", () => {
+  const crowd = { rest: [received(10_000)], agentRest: [], changes: [], takeOvers: [] };
+  const figures = restFigures(100, crowd, { pods: 10, rest: [received(2_000_000)] });
+  assert.deepEqual(
+    figures.filter(({ what }) => what === "fleet of 100, bytes").map(({ of, values }) => [of, values]),
+    [
+      ["agent", [10]],
+      ["plain", [2_000]],
+    ],
+  );
 });

@@ -23,27 +23,9 @@ const figures = webhookFigures(
   ]),
 );
 
-function valuesOf(what: string): readonly number[] | undefined {
-  return figures.find((figure) => figure.what === what)?.values;
-}
-
-it("calls are compared with pepr's of the same round, for each load", () => {
-  assert.deepEqual(valuesOf("calls a second against pepr, 1 connection, 2 KB"), [10, 4]);
-  assert.deepEqual(valuesOf("calls a second against pepr, 8 connections, 2 KB"), [10, 4]);
-});
-
-it("p99 is compared with controller-runtime's only at 8 connections", () => {
-  assert.deepEqual(valuesOf("p99 against controller-runtime, 8 connections, 2 KB"), [0.5, 1.5]);
-  assert.equal(valuesOf("p99 against controller-runtime, 1 connection, 2 KB"), undefined);
-});
-
-it("p99 is held against pepr's with 64 connections, and only our memory against its bar", () => {
-  assert.deepEqual(valuesOf("p99 against pepr, 64 connections, 2 KB"), [1 / 9, 3 / 9]);
-  const memory = figures.filter(({ what }) => what === "resident memory after load");
-  assert.deepEqual(
-    memory.map(({ bar }) => bar),
-    [120, undefined, undefined, undefined],
-  );
+it("a figure has a sample for each round", () => {
+  const calls = figures.find(({ what, of }) => what === "calls, 1 connection, 2 KB" && of === "pepr");
+  assert.deepEqual(calls?.values, [100, 300]);
 });
 
 it("each webhook has its own figures", () => {
