@@ -5,7 +5,7 @@ import { useControlPlane } from "../control-plane/useControlPlane.ts";
 import { FaultyProxy } from "../lib/kube/http/FaultyProxy.ts";
 import type { Fault, ProxiedRequest } from "../lib/kube/http/FaultyProxy.ts";
 import { eventually, longPatience, patience } from "../lab/eventually.ts";
-import { neverAborted } from "../lab/neverAborted.ts";
+import { patientCall } from "../lab/neverAborted.ts";
 import { AgentsOnServer } from "../lab/fleet/AgentsOnServer.ts";
 import type { RunningAgent } from "../lab/fleet/RunningAgent.ts";
 
@@ -21,7 +21,7 @@ describe("a whole agent with a failing API server", { skip: control.skip }, () =
   let moved = 0;
   /** The number of peers in each version of the list. */
   const counts: number[] = [];
-  const call = { signal: neverAborted };
+  const call = patientCall;
 
   const name = () => ({ namespace: scene.chart.peers, name: "stellar-peers" });
   const move = async (): Promise<string> =>

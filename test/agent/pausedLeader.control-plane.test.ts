@@ -12,7 +12,7 @@ import { freePort } from "../lab/stage/freePort.ts";
 import { kubeconfigText } from "../lab/stage/kubeconfigText.ts";
 import { ManagedProcess } from "../lab/stage/ManagedProcess.ts";
 import { eventually, longPatience, patience } from "../lab/eventually.ts";
-import { neverAborted } from "../lab/neverAborted.ts";
+import { patientCall } from "../lab/neverAborted.ts";
 import { AgentsOnServer } from "../lab/fleet/AgentsOnServer.ts";
 import { FaultyProxy } from "../lib/kube/http/FaultyProxy.ts";
 
@@ -29,7 +29,7 @@ describe("a leader whose process is paused", { skip: control.skip }, () => {
   let proxy: FaultyProxy;
   let leader: ManagedProcess;
   let identity: string;
-  const call = { signal: neverAborted };
+  const call = patientCall;
   /** Each version of the list, from a watch. */
   const written: { readonly holder: string; readonly revision: string; readonly text: string }[] = [];
 

@@ -11,7 +11,7 @@ import { InstalledChart } from "../charts/InstalledChart.ts";
 import type { ControlPlane } from "../control-plane/useControlPlane.ts";
 import { RunningProvisioner } from "../webhook/provision/RunningProvisioner.ts";
 import { eventuallySays, outcome } from "./outcome.ts";
-import { neverAborted } from "../lab/neverAborted.ts";
+import { patientCall } from "../lab/neverAborted.ts";
 
 /** An API client, and the Lease holder identity that the fence knows it by. */
 export interface Caller {
@@ -108,7 +108,7 @@ export class AttackedCluster {
 
   /** Options for one call or a short series of calls. */
   get call() {
-    return { signal: neverAborted };
+    return patientCall;
   }
 
   get lists() {

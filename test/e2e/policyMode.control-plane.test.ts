@@ -15,7 +15,7 @@ import { allowedAccess } from "../charts/allowedAccess.ts";
 import { RecordedTerminal } from "../cli/RecordedTerminal.ts";
 import { useControlPlane } from "../control-plane/useControlPlane.ts";
 import { eventually, longPatience, patience } from "../lab/eventually.ts";
-import { neverAborted } from "../lab/neverAborted.ts";
+import { patientCall } from "../lab/neverAborted.ts";
 import { RealPlane } from "../lab/stage/planes.ts";
 import { WebhookReplica } from "../lab/stage/WebhookReplica.ts";
 
@@ -53,7 +53,7 @@ const pause = 40;
 describe("the API server injects, the webhook's program provisions", { skip: control.skip }, () => {
   const fullname = control.prefix;
   const enabled = { [labels.injection]: "enabled", "test-run": fullname };
-  const call = { signal: neverAborted };
+  const call = patientCall;
   let directory: string;
   let plane: RealPlane;
   let system: string;

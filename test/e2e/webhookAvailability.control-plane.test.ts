@@ -12,7 +12,7 @@ import { readCaBundles } from "../../webhook/tls/CaBundles.ts";
 import { type CertificateAuthority, issueAuthority } from "../../webhook/tls/CertificateAuthority.ts";
 import { useControlPlane } from "../control-plane/useControlPlane.ts";
 import { eventually, longPatience, patience } from "../lab/eventually.ts";
-import { neverAborted } from "../lab/neverAborted.ts";
+import { patientCall } from "../lab/neverAborted.ts";
 import { Balancer } from "../lab/stage/Balancer.ts";
 import { RealPlane } from "../lab/stage/planes.ts";
 import { WebhookReplica } from "../lab/stage/WebhookReplica.ts";
@@ -49,7 +49,7 @@ describe("two webhook replicas, and pods created throughout", { skip: control.sk
   let balancer: Balancer;
   let created = 0;
   let bare: string[] = [];
-  const call = { signal: neverAborted };
+  const call = patientCall;
 
   /** Creates a pod as a server-side dry run. */
   async function createPod(): Promise<void> {

@@ -5,7 +5,7 @@ import { systemClock } from "../../../lib/runtime/Clock.ts";
 import { useControlPlane } from "../../control-plane/useControlPlane.ts";
 import { freePort } from "../../lab/stage/freePort.ts";
 import { eventually, longPatience, patience } from "../../lab/eventually.ts";
-import { neverAborted } from "../../lab/neverAborted.ts";
+import { patientCall } from "../../lab/neverAborted.ts";
 import { objects } from "../discover/objects.ts";
 import { ConnectingScene } from "./ConnectingScene.ts";
 import { makeValidator } from "./makeValidator.ts";
@@ -59,7 +59,7 @@ describe("a connection of Core to a new validator", { skip: control.skip }, () =
   it("is confirmed after a slice changes", async () => {
     const admin = new HttpKubeApi({ connection: control.adminConnection, clock: systemClock });
     ends.push(() => admin.close());
-    const call = { signal: neverAborted };
+    const call = patientCall;
     const endpointsOf = (count: number) =>
       Array.from({ length: count }, (_, index) =>
         objects.endpoint(makeValidator(index + 1).ip, { pod: `v${index + 1}-0` }),

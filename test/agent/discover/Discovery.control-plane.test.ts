@@ -7,7 +7,7 @@ import { systemClock } from "../../../lib/runtime/Clock.ts";
 import { installStellarNode } from "../../control-plane/startControlPlane.ts";
 import { useControlPlane } from "../../control-plane/useControlPlane.ts";
 import { eventually, longPatience, patience } from "../../lab/eventually.ts";
-import { neverAborted } from "../../lab/neverAborted.ts";
+import { patientCall } from "../../lab/neverAborted.ts";
 import { objects } from "./objects.ts";
 import { RunningDiscovery } from "./RunningDiscovery.ts";
 
@@ -20,7 +20,7 @@ describe("Discovery on a real API server", { skip: control.skip }, () => {
   let namespace: string;
   let api: HttpKubeApi;
   let running: RunningDiscovery;
-  const call = { signal: neverAborted };
+  const call = patientCall;
 
   const create = async (...made: readonly KubeObject[]): Promise<void> => {
     for (const object of made) await api.create<KubeObject>(object, call);

@@ -8,7 +8,7 @@ import type { Lease } from "../../../lib/kube/election/Lease.ts";
 import type { ConfigMap } from "../../../lib/kube/KubeObject.ts";
 import { useControlPlane } from "../../control-plane/useControlPlane.ts";
 import { eventually, patience } from "../../lab/eventually.ts";
-import { neverAborted } from "../../lab/neverAborted.ts";
+import { patientCall } from "../../lab/neverAborted.ts";
 import { AgentsOnServer } from "../../lab/fleet/AgentsOnServer.ts";
 import { makePeer } from "./makePeer.ts";
 import { PublishingCandidate } from "./PublishingCandidate.ts";
@@ -20,7 +20,7 @@ describe("publishing on a real API server, behind the fence", { skip: control.sk
   let scene: AgentsOnServer;
   let made = 0;
   const candidates: PublishingCandidate[] = [];
-  const call = { signal: neverAborted };
+  const call = patientCall;
 
   const named = (apiVersion: string, kind: string) => ({
     apiVersion,

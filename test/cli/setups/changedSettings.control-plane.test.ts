@@ -12,14 +12,14 @@ import type { ConfigMap, KubeObject } from "../../../lib/kube/KubeObject.ts";
 import { systemClock } from "../../../lib/runtime/Clock.ts";
 import { useControlPlane } from "../../control-plane/useControlPlane.ts";
 import { eventually, longPatience } from "../../lab/eventually.ts";
-import { neverAborted } from "../../lab/neverAborted.ts";
+import { patientCall } from "../../lab/neverAborted.ts";
 import { RunningSetup } from "./RunningSetup.ts";
 import { readManifests, setupOf } from "./Setup.ts";
 
 const control = await useControlPlane(import.meta.url, { alone: "fresh" });
 
 const release = "stellar-peer-discovery";
-const call = { signal: neverAborted };
+const call = patientCall;
 const { namespace } = names;
 const peer = "10.244.200.8:11625";
 

@@ -13,7 +13,7 @@ import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
 import { systemClock } from "../../../lib/runtime/Clock.ts";
 import { useControlPlane } from "../../control-plane/useControlPlane.ts";
 import { eventually, patience } from "../../lab/eventually.ts";
-import { neverAborted } from "../../lab/neverAborted.ts";
+import { patientCall } from "../../lab/neverAborted.ts";
 import { describeFindings } from "./runInMemory.ts";
 import { RunningSetup } from "./RunningSetup.ts";
 import { setupOf } from "./Setup.ts";
@@ -22,7 +22,7 @@ const control = await useControlPlane(import.meta.url, { alone: "fresh" });
 
 const release = "stellar-peer-discovery";
 
-const call = { signal: neverAborted };
+const call = patientCall;
 
 type Role = KubeObject & {
   readonly rules: readonly { readonly resources: readonly string[]; readonly verbs: readonly string[] }[];

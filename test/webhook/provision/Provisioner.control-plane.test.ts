@@ -9,7 +9,7 @@ import { systemClock } from "../../../lib/runtime/Clock.ts";
 import { ProvisionWriter } from "../../../webhook/provision/write/ProvisionWriter.ts";
 import { useControlPlane } from "../../control-plane/useControlPlane.ts";
 import { eventually, longPatience, patience } from "../../lab/eventually.ts";
-import { neverAborted } from "../../lab/neverAborted.ts";
+import { patientCall } from "../../lab/neverAborted.ts";
 import { RunningProvisioner } from "./RunningProvisioner.ts";
 
 const control = await useControlPlane(import.meta.url);
@@ -20,7 +20,7 @@ describe("the provisioner on a real API server", { skip: control.skip }, () => {
   let api: HttpKubeApi;
   let peers: string;
   let running: RunningProvisioner;
-  const call = { signal: neverAborted };
+  const call = patientCall;
   const clusterRole = `${control.prefix}-agent`;
   const own = { "test-run": control.prefix };
   const enabled = { ...own, [labels.injection]: "enabled" };

@@ -6,7 +6,7 @@ import type { ConfigMap, KubeObject } from "../../../lib/kube/KubeObject.ts";
 import { systemClock } from "../../../lib/runtime/Clock.ts";
 import { useControlPlane } from "../../control-plane/useControlPlane.ts";
 import { eventually, longPatience, patience } from "../../lab/eventually.ts";
-import { neverAborted } from "../../lab/neverAborted.ts";
+import { patientCall } from "../../lab/neverAborted.ts";
 import { RunningProvisioner } from "./RunningProvisioner.ts";
 
 const control = await useControlPlane(import.meta.url);
@@ -17,7 +17,7 @@ describe(`the provisioner with ${count} labelled namespaces`, { skip: control.sk
   let api: HttpKubeApi;
   let peers: string;
   let running: RunningProvisioner;
-  const call = { signal: neverAborted };
+  const call = patientCall;
   const own = { "test-run": control.prefix };
 
   const copies = async (): Promise<readonly ConfigMap[]> => {

@@ -7,7 +7,7 @@ import { authoritySecret } from "../../../webhook/tls/authoritySecret.ts";
 import { issueAuthority } from "../../../webhook/tls/CertificateAuthority.ts";
 import { useControlPlane } from "../../control-plane/useControlPlane.ts";
 import { eventually, patience } from "../../lab/eventually.ts";
-import { neverAborted } from "../../lab/neverAborted.ts";
+import { patientCall } from "../../lab/neverAborted.ts";
 import { handshake } from "./handshake.ts";
 import { Replica } from "./Replica.ts";
 
@@ -20,7 +20,7 @@ describe("the serving certificates of two replicas", { skip: control.skip }, () 
   let configuration: string;
   let replicas: Replica[] = [];
   let round = 0;
-  const call = { signal: neverAborted };
+  const call = patientCall;
   const secret = () => ({ apiVersion: "v1", kind: "Secret", namespace, name: "webhook-ca" });
   const reference = () => ({
     apiVersion: "admissionregistration.k8s.io/v1",
