@@ -23,12 +23,18 @@ export class MachineLoad {
 
   /** Describes the load since `measure` was called. */
   async describe(): Promise<string> {
-    const microseconds = (performance.now() - this.#since) * 1_000;
-    const percent = (part: number): string => `${Math.round((100 * part) / microseconds)} %`;
     const { user, system } = process.cpuUsage(this.#own);
-    const own = `agents and test used ${percent(user + system)}`;
+    return `${await this.describeWaiting()}; agents and test used ${this.#percent(user + system)}`;
+  }
+
+  /** The part that concerns the whole machine. */
+  async describeWaiting(): Promise<string> {
     const waited = await readWaited();
-    if (waited === undefined || this.#waited === undefined) return own;
-    return `a CPU was waited for ${percent(waited - this.#waited)} of the time; ${own}`;
+    if (waited === undefined || this.#waited === undefined) return "the kernel does not report its load";
+    return `a CPU was waited for ${this.#percent(waited - this.#waited)} of the time`;
+  }
+
+  #percent(microseconds: number): string {
+    return `${Math.round(microseconds / 10 / (performance.now() - this.#since))} %`;
   }
 }

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { it } from "node:test";
+import { comparisons } from "./comparison/comparisons.ts";
 import { scenarios } from "./scenarios.ts";
 
 const program = fileURLToPath(new URL("main.ts", import.meta.url));
@@ -20,11 +21,24 @@ it("is left out where there is no stellar-core, and says how it is run", () => {
 it("lists its scenarios", () => {
   const { status, stdout } = run("--help");
   assert.equal(status, 0);
-  for (const { name } of scenarios) assert.match(stdout, new RegExp(`^  ${name} `, "m"));
+  for (const { name } of [...comparisons, ...scenarios]) assert.match(stdout, new RegExp(`^  ${name} `, "m"));
 });
 
 it("knows no scenario of another name", () => {
   const { status, stdout } = run("--only", "nothing");
   assert.equal(status, 2);
   assert.match(stdout, /--only is "nothing", which is no scenario/);
+});
+
+it("refuses a number of runs that it can't play", () => {
+  const { status, stdout } = run("--runs", "0");
+  assert.equal(status, 2);
+  assert.match(stdout, /--runs is "0", but must be a number from 1 to 10/);
+});
+
+it("fails where it can't make network namespaces, and says what the comparisons need", () => {
+  const env = { STELLAR_CORE_BIN: process.execPath, PATH: "/nonexistent" };
+  const { status, stderr } = spawnSync(process.execPath, [program], { encoding: "utf8", env });
+  assert.equal(status, 1);
+  assert.match(stderr, /can't make one \(.*unshare.*root or unprivileged user namespaces.*--only loopback/);
 });

@@ -1,7 +1,12 @@
-import { mkdtemp, rm } from "node:fs/promises";
+import { copyFile, mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
+import { bundleProgram } from "../../tools/scripts/build/bundleProgram.ts";
+import { runCommand } from "../lab/runCommand.ts";
+import { comparisons } from "./comparison/comparisons.ts";
+import { countFailed, renderOutcomes } from "./comparison/Row.ts";
+import { findObstacle, runIsolated } from "./comparison/runIsolated.ts";
 import { Conduct } from "./Conduct.ts";
 import { type Finding, Findings, renderTable } from "./Findings.ts";
 import { MachineLoad } from "./MachineLoad.ts";
@@ -10,23 +15,37 @@ import { type Scenario, Scene, type SceneOptions } from "./Scene.ts";
 
 /** `npm run test:core`: runs agents with real Cores, if stellar-core is available. */
 
-const list = scenarios.map(({ name, title }) => `  ${name.padEnd(17)} ${title}`).join("\n");
+/** Each world takes one of 255 subnets. */
+const maxRuns = 10;
+
+function list(group: readonly Pick<Scenario, "name" | "title">[]): string {
+  return group.map(({ name, title }) => `  ${name.padEnd(17)} ${title}`).join("\n");
+}
 
 const help = `Usage: STELLAR_CORE_BIN=FILE npm run test:core -- [options]
 
-Plays scenarios with real Cores on the loopback interface, the product's agents beside them, and prints a table of
-what was measured. Takes 15 minutes. Exit code 0 if all of it held. Without STELLAR_CORE_BIN, the path of a
-stellar-core, it is left out.
+Plays scenarios with real Cores and the product's agents, and prints tables of what was measured. Each of the two
+groups takes 15 minutes. Exit code 0 if all of it held. Without STELLAR_CORE_BIN, the path of a stellar-core, it is
+left out.
 
-  --only NAME  this scenario alone; may be given more than once
-  --keep       leave Cores' folders and agents' logs there when all held, too
-  --help       this text
+  --only NAME   this scenario or group alone; may be given more than once
+  --runs N      how often each comparison is played, 1 to ${maxRuns} (default 3)
+  --agent FILE  the built agent to compare, such as a release's dist/agent.js (default: built from this tree)
+  --keep        leave Cores' folders and agents' logs there when all held, too
+  --help        this text
 
-${list}
+comparison: with agents and with Core alone, side by side, each pod in a network namespace with no route out. Needs
+Linux, iptables, and root or unprivileged user namespaces. Three runs take about 8 GB of memory.
+${list(comparisons)}
+
+loopback: with agents, one after another, on the loopback interface.
+${list(scenarios)}
 `;
 
 interface Options {
   readonly only: readonly string[];
+  readonly runs: number;
+  readonly agent?: string;
   readonly keep: boolean;
 }
 
@@ -35,13 +54,22 @@ function readOptions(): Options | string {
     const { values } = parseArgs({
       options: {
         only: { type: "string", multiple: true, default: [] },
+        runs: { type: "string", default: "3" },
+        agent: { type: "string" },
         keep: { type: "boolean", default: false },
         help: { type: "boolean", default: false },
       },
     });
     if (values.help) return "";
-    const unknown = values.only.find((name) => !scenarios.some((scenario) => scenario.name === name));
-    return unknown === undefined ? values : `--only is ${JSON.stringify(unknown)}, which is no scenario`;
+    const known = new Set([...comparisons, ...scenarios].map(({ name }) => name))
+      .add("comparison")
+      .add("loopback");
+    const unknown = values.only.find((name) => !known.has(name));
+    if (unknown !== undefined) return `--only is ${JSON.stringify(unknown)}, which is no scenario`;
+    const runs = Number(values.runs);
+    if (!Number.isInteger(runs) || runs < 1 || runs > maxRuns)
+      return `--runs is ${JSON.stringify(values.runs)}, but must be a number from 1 to ${maxRuns}`;
+    return { ...values, runs };
   } catch (error) {
     return error instanceof Error ? error.message : String(error);
   }
@@ -100,15 +128,37 @@ function interruption(): AbortSignal {
   return controller.signal;
 }
 
+/** Puts the agent into the run's folder, so that a build or an edit during the run changes nothing. */
+async function freezeAgent(directory: string, built: string | undefined): Promise<string> {
+  const agent = join(directory, "agent.js");
+  if (built === undefined) await bundleProgram({ name: "agent", entry: "agent/main.ts" }, "0.0.0", directory);
+  else await copyFile(built, agent);
+  return agent;
+}
+
 /** Resolves with the exit code. */
-async function play(binary: string, { keep, only }: Options): Promise<number> {
+async function play(binary: string, { agent: built, keep, only, runs }: Options): Promise<number> {
+  const isChosen = (group: string, name: string): boolean =>
+    only.length === 0 || only.includes(group) || only.includes(name);
+  const names = comparisons.map(({ name }) => name).filter((name) => isChosen("comparison", name));
+  const chosen = scenarios.filter(({ name }) => isChosen("loopback", name));
+  const obstacle = names.length > 0 ? await findObstacle() : undefined;
+  if (obstacle !== undefined) throw new Error(obstacle);
+  await runCommand([binary, "version"]);
   const signal = interruption();
   const directory = await mkdtemp(join(tmpdir(), "real-core-"));
   const write = (line: string): void => void process.stdout.write(`${line}\n`);
-  const chosen = scenarios.filter(({ name }) => only.length === 0 || only.includes(name));
-  const findings = await playAll(chosen, { binary, directory, write, signal });
+  let failed = 0;
+  if (names.length > 0) {
+    write(`comparison: ${names.join(", ")}. Logs are in ${directory}`);
+    const agent = await freezeAgent(directory, built);
+    const outcomes = await runIsolated({ names, runs, binary, agent, directory }, signal);
+    if (outcomes.length > 0) write(`\n${renderOutcomes(outcomes)}`);
+    failed += countFailed(outcomes);
+  }
+  const findings = chosen.length > 0 ? await playAll(chosen, { binary, directory, write, signal }) : [];
   if (findings.length > 0) write(`\n${renderTable(findings)}`);
-  const failed = findings.filter(({ held }) => !held).length;
+  failed += findings.filter(({ held }) => !held).length;
   if (keep || failed > 0) write(`\nCores and agents' logs are in ${directory}`);
   else await rm(directory, { recursive: true, force: true, maxRetries: 5 });
   if (signal.aborted) return 130;
@@ -133,7 +183,7 @@ if (!binary) {
 }
 
 try {
-  process.exit(await play(binary, options));
+  process.exit(await play(binary.includes("/") ? resolve(binary) : binary, options));
 } catch (error) {
   process.stderr.write(
     `The scenarios could not be played: ${error instanceof Error ? error.message : String(error)}\n`,

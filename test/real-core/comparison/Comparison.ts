@@ -1,0 +1,16 @@
+import type { Row } from "./Row.ts";
+import type { World } from "./World.ts";
+
+/** Plays one side of a comparison in a new world for each run, and resolves with the results in the order of runs. */
+export type Repeat = <Result>(
+  side: string,
+  play: (world: World) => Promise<Result>,
+) => Promise<readonly Result[]>;
+
+/** A scenario that is played with agents and with Core alone at the same time. */
+export interface Comparison {
+  /** For `--only`. */
+  readonly name: string;
+  readonly title: string;
+  readonly play: (repeat: Repeat) => Promise<readonly Row[]>;
+}

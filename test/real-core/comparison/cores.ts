@@ -1,0 +1,35 @@
+import type { ValidatorPod } from "./ValidatorPod.ts";
+import type { World } from "./World.ts";
+
+/** Questions that scenarios ask of several validators' Cores at once. */
+
+export async function slotsFill(world: World, slots: number, validators = world.validators): Promise<void> {
+  await world.until(`the ${slots} outbound slots are full`, async () => {
+    const all = await Promise.all(validators.map(({ core }) => core.peers()));
+    return all.every(({ outbound }) => outbound.length === slots);
+  });
+}
+
+/** Each validator's last ledger; 0 for one that does not answer. */
+export function ledgers(validators: readonly ValidatorPod[]): Promise<readonly number[]> {
+  return Promise.all(validators.map(async ({ core }) => (await core.info()).ledger));
+}
+
+/** Resolves with the number of the next ledger, as soon as all these validators have closed it. */
+export async function nextLedger(world: World, validators = world.validators): Promise<number> {
+  const next = Math.max(1, ...(await ledgers(validators))) + 1;
+  await world.until(`ledger ${next} closes`, async () => Math.min(...(await ledgers(validators))) >= next);
+  return next;
+}
+
+/** How many peers each validator's Core has been told to drop, by its own log. */
+export function drops({ validators }: World): Promise<readonly number[]> {
+  return Promise.all(validators.map(({ core }) => core.drops()));
+}
+
+/** The fewest outbound connections that any validator has to public peers. */
+export async function fewestPublicPeers({ validators }: World): Promise<number> {
+  const keys = new Set(validators.map(({ core }) => core.key));
+  const all = await Promise.all(validators.map(({ core }) => core.peers()));
+  return Math.min(...all.map(({ outbound }) => outbound.filter(({ id }) => !keys.has(id)).length));
+}

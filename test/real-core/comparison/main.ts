@@ -1,0 +1,26 @@
+import { MachineLoad } from "../MachineLoad.ts";
+import { Story } from "../Story.ts";
+import { Arena } from "./Arena.ts";
+import { comparisons } from "./comparisons.ts";
+import { Router } from "./Router.ts";
+import type { Order } from "./runIsolated.ts";
+
+/** The first process of the namespaces that `runIsolated` makes. When it ends, the kernel ends all the others. */
+
+const { names, ...order } = JSON.parse(process.argv[2] ?? "{}") as Order;
+
+process.on("disconnect", () => process.exit(130));
+
+const { signal } = new AbortController();
+
+const { say } = new Story((line) => void process.stdout.write(`${line}\n`), signal);
+
+const load = await MachineLoad.measure();
+
+const arena = new Arena({ ...order, router: await Router.open(order.directory), say, signal });
+
+const outcomes = await arena.play(comparisons.filter(({ name }) => names.includes(name)));
+
+say(await load.describeWaiting());
+
+process.send?.(outcomes, () => process.exit(0));

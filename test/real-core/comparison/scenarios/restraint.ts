@@ -1,0 +1,142 @@
+import type { Comparison } from "../Comparison.ts";
+import { drops, fewestPublicPeers, slotsFill } from "../cores.ts";
+import type { CoreSettings } from "../HostedCore.ts";
+import { countPairs, timeToConnect } from "../pairs.ts";
+import { atLeast, atMost, inSeconds, type Row } from "../Row.ts";
+import type { ValidatorPod } from "../ValidatorPod.ts";
+import { atClusterIp, type Fleet, type World } from "../World.ts";
+
+/** Scenarios in which an agent must leave Core's peers alone: all is well, or no drop can help. */
+
+/** Seconds. */
+const [tenMinutes, limit] = [600, 30];
+
+const slots = 3;
+
+type Settings = (publicPeers: readonly string[]) => Partial<CoreSettings>;
+
+/** Agents start only once public peers hold all outbound slots. Core alone has its siblings in KNOWN_PEERS. */
+async function startFull(world: World, agents: Fleet["agents"], settings: Settings): Promise<void> {
+  await world.populate({
+    count: 3,
+    agents,
+    publicPeers: slots + 2,
+    configure: (siblings, publicPeers) => ({
+      outboundSlots: slots,
+      knownPeers: agents ? [] : siblings.map(atClusterIp),
+      ...settings(publicPeers),
+    }),
+  });
+  await world.startCaller();
+  for (const validator of world.validators) {
+    validator.startCore();
+    await slotsFill(world, slots, [validator]);
+  }
+  for (const validator of world.validators) validator.startAgent();
+}
+
+const sum = (counts: readonly number[]): number => counts.reduce((all, count) => all + count, 0);
+
+async function rest(world: World, agents: Fleet["agents"]) {
+  await startFull(world, agents, () => ({}));
+  const time = await timeToConnect(world, limit);
+  const before = sum(await drops(world));
+  await world.pass(tenMinutes);
+  return { time, before, atRest: sum(await drops(world)) - before, pairs: await countPairs(world) };
+}
+
+export const atRest: Comparison = {
+  name: "at-rest",
+  title: "agents join three Cores whose outbound slots are full, and then nothing changes for ten minutes",
+  play: async (repeat) => {
+    const [agents, alone] = await Promise.all([
+      repeat("agents", (world) => rest(world, "auto")),
+      repeat("alone", (world) => rest(world, undefined)),
+    ]);
+    const [dropped, pairs] = [agents.map((run) => run.atRest), agents.map((run) => run.pairs)];
+    return [
+      {
+        measured: "3 of 3 pairs, from the agents' start",
+        agents: inSeconds(
+          agents.map(({ time }) => time),
+          limit,
+        ),
+      },
+      { measured: "drops until then, by all three", agents: agents.map(({ before }) => before).join(", ") },
+      { measured: "drops in ten minutes after that", agents: dropped.join(", "), bound: atMost(dropped, 0) },
+      {
+        measured: "pairs at the end",
+        agents: pairs.join(", "),
+        alone: alone.map((run) => run.pairs).join(", "),
+        bound: atLeast(pairs, 3),
+      },
+    ];
+  },
+};
+
+/** What an agent says of the peers that its Core is not connected to. */
+async function explanations(validator: ValidatorPod): Promise<readonly string[]> {
+  const { peers } = (await validator.status()).apply;
+  return peers.filter(({ state }) => state !== "connected").map(({ detail = "" }) => detail);
+}
+
+async function refuse(world: World, agents: Fleet["agents"], settings: Settings) {
+  await startFull(world, agents, settings);
+  await world.pass(tenMinutes);
+  const said = agents ? (await Promise.all(world.validators.map(explanations))).flat() : [];
+  for (const line of new Set(said)) world.note(`an agent says: ${line}`);
+  const [pairs, publicPeers] = [await countPairs(world), await fewestPublicPeers(world)];
+  return { drops: await drops(world), pairs, publicPeers, said };
+}
+
+/** A scenario in which this setting of Core keeps validators apart, whatever their agents drop. */
+function inVain(name: string, title: string, setting: string, settings: Settings): Comparison {
+  const play = async (world: World, agents: Fleet["agents"]) => {
+    const { said, ...result } = await refuse(world, agents, settings);
+    return { ...result, refused: said.length, named: said.filter((line) => line.includes(setting)).length };
+  };
+  return {
+    name,
+    title,
+    play: async (repeat): Promise<readonly Row[]> => {
+      const [agents, alone] = await Promise.all([
+        repeat("agents", (world) => play(world, "auto")),
+        repeat("alone", (world) => play(world, undefined)),
+      ]);
+      const most = agents.map((run) => Math.max(...run.drops));
+      const both = (field: "pairs" | "publicPeers"): Pick<Row, "agents" | "alone"> => ({
+        agents: agents.map((run) => run[field]).join(", "),
+        alone: alone.map((run) => run[field]).join(", "),
+      });
+      return [
+        {
+          measured: "most drops by one Core in ten minutes",
+          agents: most.join(", "),
+          bound: atMost(most, 2),
+        },
+        { measured: "drops by all three", agents: agents.map((run) => sum(run.drops)).join(", ") },
+        {
+          measured: `findings that name ${setting}`,
+          agents: agents.map(({ named, refused }) => `${named} of ${refused}`).join(", "),
+          bound: { text: "all", held: agents.every(({ named, refused }) => named > 0 && named === refused) },
+        },
+        { measured: "pairs at the end", ...both("pairs") },
+        { measured: "fewest outbound public peers at the end", ...both("publicPeers") },
+      ];
+    },
+  };
+}
+
+export const preferredOnly = inVain(
+  "preferred-only",
+  "three validators accept only the public peers that they prefer, for ten minutes",
+  "PREFERRED_PEERS_ONLY",
+  (publicPeers) => ({ preferredOnly: true, preferredPeers: publicPeers.slice(0, slots) }),
+);
+
+export const inboundFull = inVain(
+  "inbound-full",
+  "public peers hold all slots of three validators, the inbound ones too, for ten minutes",
+  "MAX_ADDITIONAL_PEER_CONNECTIONS",
+  () => ({ inboundSlots: 1 }),
+);
