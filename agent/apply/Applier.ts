@@ -26,10 +26,13 @@ import { UncertainPeers } from "./contact/UncertainPeers.ts";
 import { CoreActions } from "./CoreActions.ts";
 import { isSelfSufficient } from "./decideHealth.ts";
 import { decideStep, planNextLook, type Step } from "./decideStep.ts";
+import { nextDialTarget } from "./dialTargets.ts";
+import { isOutbound } from "./drop/outboundPeers.ts";
+import { type DropFindings, PeerDrops } from "./drop/PeerDrops.ts";
+import { type StaleConnection, StaleConnections } from "./drop/StaleConnections.ts";
 import { findProblems } from "./findProblems.ts";
 import type { PeerSelection } from "./PeerSelection.ts";
 import { ProblemLog } from "./ProblemLog.ts";
-import type { DialTarget } from "./TenantDials.ts";
 
 interface ApplierOptions {
   readonly core: CoreApi;
@@ -55,6 +58,8 @@ const minPause = 100;
 
 const nothing: Step = { do: "nothing", dueIn: Infinity };
 
+const noAddresses: ReadonlyMap<string, string> = new Map();
+
 interface Observation {
   readonly peering: Peering;
   readonly info: CoreInfo | undefined;
@@ -71,21 +76,23 @@ function withoutConnections(peering: Peering, { detail }: CoreFailure): Peering 
   return { ...peering, obstacle, health: { ...peering.health, proof: undefined } };
 }
 
+function withoutStale(
+  connections: readonly CorePeer[],
+  stale: readonly StaleConnection[],
+): readonly CorePeer[] {
+  return connections.filter((each) => !stale.some(({ connection }) => connection === each));
+}
+
 function addressesOf(contacts: readonly Contact[]): ReadonlySet<string> {
   const all = new Set<string>();
   for (const { addresses } of contacts) for (const address of addresses) all.add(address);
   return all;
 }
 
-function readTarget(address: string | undefined, { tenants }: Contact): readonly DialTarget[] {
-  const [ip = "", port = ""] = address?.split(":") ?? [];
-  return address === undefined ? [] : [{ ip, port: Number(port), peerString: address, tenants }];
-}
-
 /**
  * Connects Core to the planned peers and verifies the result. It is level-triggered: each check reads Core's state
- * and connections, takes at most one step, and checks again, so that no step relies on outdated state. It only adds
- * missing connections. It never bans or drops a peer and never signals Core.
+ * and connections, takes at most one step, and checks again, so that no step relies on outdated state. It adds
+ * missing connections, and drops one only as decideDrop allows. It never bans a peer and never signals Core.
  */
 export class Applier {
   readonly #options: ApplierOptions;
@@ -94,6 +101,8 @@ export class Applier {
   readonly #contacts: PeerContacts;
   readonly #probes: NetworkProbes;
   readonly #uncertain: UncertainPeers;
+  readonly #stale: StaleConnections;
+  readonly #drops: PeerDrops;
   readonly #report: ApplyReport;
   readonly #problemLog: ProblemLog;
   #last: Observation | undefined;
@@ -108,6 +117,8 @@ export class Applier {
     this.#contacts = new PeerContacts(notifying);
     this.#probes = new NetworkProbes(notifying);
     this.#uncertain = new UncertainPeers(this.#probes);
+    this.#stale = new StaleConnections(notifying);
+    this.#drops = new PeerDrops(options, this.#actions);
     this.#problemLog = new ProblemLog(options.log);
     this.#report = new ApplyReport(options.log, options.metrics, options.events);
   }
@@ -122,6 +133,7 @@ export class Applier {
     const tasks = {
       apply: (inner: AbortSignal) => this.#loop(inner),
       contacts: (inner: AbortSignal) => this.#contacts.run(inner),
+      stale: (inner: AbortSignal) => this.#stale.run(inner),
       networks: (inner: AbortSignal) => this.#probes.run(inner),
     };
     await runTasks(tasks, signal);
@@ -143,7 +155,10 @@ export class Applier {
     const { clock, core, selection, settings } = this.#options;
     const info = await core.info(signal);
     const answeredAt = clock.monotonic();
-    if (info.ok && this.#actions.see(info.value)) this.#report.restarted();
+    if (info.ok && this.#actions.see(info.value)) {
+      this.#report.restarted();
+      this.#drops.restarted();
+    }
     if (info.ok && info.value.network !== "") this.#passphrase = info.value.network;
     const answer = info.ok ? await core.peers(signal) : undefined;
     // Choose peers only after Core has answered, which may take a while, so that no outdated peer is dialed.
@@ -153,11 +168,20 @@ export class Applier {
     const peering = answer?.ok === false ? withoutConnections(assessed, answer) : assessed;
     this.#report.health(peering);
     const connections = answer?.ok ? answer.value.connections : undefined;
-    const found = connections && this.#find(peering, chosen, connections);
+    const stale = this.#findStale(peering, chosen, connections);
+    const found = connections && this.#find(peering, chosen, withoutStale(connections, stale));
     const contacts = found && this.#limit(peering, found, connections);
-    const step = await this.#act(peering, contacts, signal);
+    const { nodeId } = this.#contacts;
+    const findings =
+      info.ok && chosen && contacts && !peering.obstacle
+        ? { chosen, contacts, connections, stale, nodeId, startedOn: info.value.startedOn }
+        : undefined;
+    const step = findings
+      ? await this.#drops.act(findings, this.#decide(peering, findings), signal)
+      : nothing;
     const { attempts } = this.#actions;
-    const peers = contacts && describePeers(contacts, (each) => attempts.at(each), clock.monotonic());
+    const described = contacts && describePeers(contacts, (each) => attempts.at(each), clock.monotonic());
+    const peers = findings ? described?.map((status) => this.#drops.explain(status)) : described;
     const problems = findProblems(
       {
         peering,
@@ -165,7 +189,8 @@ export class Applier {
         contacts,
         connections: connections ?? [],
         silent: this.#uncertain.silent(),
-        nodeId: this.#contacts.nodeId,
+        nodeId,
+        stale,
       },
       settings,
     );
@@ -177,7 +202,7 @@ export class Applier {
     // An excluded address may have got another owner.
     if (peering.basis && peering.basis.excluded !== this.#uncertain.excluded()) this.notify();
     return Math.min(
-      this.#plan(peering, step, peers ?? []),
+      this.#plan(peering, step, peers ?? [], connections ?? []),
       this.#problemLog.see(problems, clock.monotonic()),
     );
   }
@@ -204,6 +229,8 @@ export class Applier {
       listed: last?.peering.isListed,
       ...last?.problems,
       peers: last?.peers ? withUnplanned(last.peers, last.peering.others) : [],
+      nodeId: this.#contacts.nodeId,
+      drops: this.#drops.status(),
       otherNetworks,
       usurping: usurping.map(({ namespace, name }) => `${namespace}/${name}`),
       special: special.map(({ namespace, name, peerString }) => `${namespace}/${name} at ${peerString}`),
@@ -222,6 +249,16 @@ export class Applier {
     if (own && this.#report.isNewNetwork(own.network)) this.#options.onNetwork?.(own.network);
   }
 
+  #findStale(
+    { basis, entriesAt, obstacle, others }: Peering,
+    chosen: ChosenPeers | undefined,
+    connections: readonly CorePeer[] | undefined,
+  ): readonly StaleConnection[] {
+    if (obstacle || !basis || !connections) return this.#stale.pause();
+    const podAddresses = chosen?.podAddresses ?? noAddresses;
+    return this.#stale.find(connections, { others, entriesAt, podAddresses }, basis.passphrase);
+  }
+
   #find(
     { basis, entriesAt, health, others, planned, uncertain }: Peering,
     chosen: ChosenPeers | undefined,
@@ -230,7 +267,7 @@ export class Applier {
     const { attempts } = this.#actions;
     const now = this.#options.clock.monotonic();
     const known = {
-      podAddresses: chosen?.podAddresses ?? new Map<string, string>(),
+      podAddresses: chosen?.podAddresses ?? noAddresses,
       connections,
       passphrase: basis?.passphrase ?? "",
       isUnreached: (address: string): boolean => {
@@ -241,6 +278,7 @@ export class Applier {
     const addresses = new Set(planned.map(({ peerString }) => peerString));
     const found = this.#contacts.find({ ...known, others, entriesAt, planned: addresses });
     const contacts = this.#uncertain.admit({ ...known, uncertain, contacts: found });
+    this.#stale.remember(contacts, known);
     return health.verdict === "healthy" ? needContacts(contacts) : contacts;
   }
 
@@ -268,20 +306,23 @@ export class Applier {
     return limitTenants(contacts, dials.former, { spare, namespace: settings.pod.namespace });
   }
 
-  async #act(
-    { health, obstacle, mounted }: Peering,
-    contacts: readonly Contact[] | undefined,
-    signal: AbortSignal,
-  ): Promise<Step> {
-    if (obstacle || !contacts) return nothing;
+  /** The next step, apart from drops. */
+  #decide({ health, mounted }: Peering, { contacts, stale }: DropFindings): Step {
     const { clock, settings } = this.#options;
     const { attempts, dials } = this.#actions;
     const { former } = dials;
     const now = clock.monotonic();
     const planned = contacts.filter((contact) => contact.planned && !contact.isSelf);
+    // Core refuses a node id that it holds a connection with. Once that is gone, the peer is dialed at once.
+    const blocked = planned.filter(({ peer }) =>
+      stale.some(
+        ({ successor, verdict }) => verdict !== "unproven" && successor?.peerString === peer.peerString,
+      ),
+    );
+    for (const { addresses } of blocked) attempts.forget(addresses);
     const missing = planned
-      .filter(({ connection }) => !connection)
-      .flatMap((contact) => readTarget(attempts.next(contact.addresses), contact));
+      .filter((contact) => !contact.connection && !blocked.includes(contact))
+      .flatMap((contact) => nextDialTarget(contact, attempts, stale, now) ?? []);
     const { verdict } = health;
     const setting = settings.reload;
     const step = decideStep({
@@ -295,16 +336,22 @@ export class Applier {
       now,
     });
     if (missing.length === 0 && step.do === "nothing" && step.dueIn === Infinity) this.#actions.settled();
-    await this.#actions.take(step, signal);
     return step;
   }
 
-  #plan({ health, obstacle }: Peering, step: Step, peers: readonly PeerStatus[]): number {
+  #plan(
+    { health, obstacle }: Peering,
+    step: Step,
+    peers: readonly PeerStatus[],
+    connections: readonly CorePeer[],
+  ): number {
     const waitingFor = obstacle?.reason ?? (health.verdict === "healthy" ? undefined : health.reason);
     this.#streak = waitingFor !== undefined && waitingFor === this.#waitingFor ? this.#streak + 1 : 0;
     this.#waitingFor = waitingFor;
     const sinceAction = this.#options.clock.monotonic() - this.#actions.lastAt;
-    const next = planNextLook({ step, waitingFor, streak: this.#streak, peers, sinceAction });
+    const dialed = peers.filter(({ direction, state }) => state === "connected" && direction === "outbound");
+    const isCrowded = connections.filter(isOutbound).length > dialed.length;
+    const next = planNextLook({ step, waitingFor, streak: this.#streak, peers, sinceAction, isCrowded });
     return Math.min(next, this.#options.selection.changesIn());
   }
 
@@ -321,6 +368,7 @@ export class Applier {
       source: chosen?.source,
       planned: planned.length,
       connected: planned.filter(({ state }) => state === "connected").length,
+      refusals: peers.flatMap(({ refusal }) => refusal?.reason ?? []),
       unread: unreadPeers,
       differs: selection.differsFor(),
       quorum: healthy ? info?.quorum : undefined,

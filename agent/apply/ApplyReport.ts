@@ -1,6 +1,11 @@
 import type { PeeringProblems, PeerStatus } from "../../lib/contract/status/AgentStatus.ts";
 import type { Quorum } from "../../lib/contract/status/Quorum.ts";
-import { type PeerSource, peerSourceNames } from "../../lib/contract/status/statusCodes.ts";
+import {
+  type DropReason,
+  type PeerSource,
+  peerSourceNames,
+  type RefusalReason,
+} from "../../lib/contract/status/statusCodes.ts";
 import type { Log } from "../../lib/runtime/Log.ts";
 import type { PodEvents } from "../PodEvents.ts";
 import type { Peering } from "./assessPeering.ts";
@@ -8,13 +13,15 @@ import type { ChosenPeers } from "./choosePeers.ts";
 
 /** The result of one check, for gauges. */
 export interface ApplyGauges {
-  /** Core passes the health gate, or lacks nothing but peers and there are none. */
+  /** Core is healthy, or lacks nothing but peers and there are none. */
   readonly healthy: boolean;
   /** The source of the peers in use. */
   readonly source: PeerSource | undefined;
   /** Number of planned peers, and how many of them are connected. */
   readonly planned: number;
   readonly connected: number;
+  /** One for each peer that answers and is refused. */
+  readonly refusals?: readonly RefusalReason[];
   /** Unreadable entries in Core's /peers. */
   readonly unread: number;
   /** Milliseconds for which the mounted list has differed from a fresh picture. */
@@ -30,6 +37,8 @@ export interface ApplyMetrics {
   reloaded(result: "accepted" | "unsupported" | "failed"): void;
   /** Core was asked to connect to one peer. */
   dialed(result: "asked" | "failed"): void;
+  /** Core dropped a connection at the agent's request. */
+  dropped(reason: DropReason): void;
   /** Milliseconds from a change of peers until Core was fully connected. */
   confirmed(milliseconds: number): void;
   looked(gauges: ApplyGauges): void;
@@ -185,10 +194,12 @@ export class ApplyReport {
 
   /** Each peer is logged once until Core is connected to it, because pending handshakes change constantly. */
   #unconfirm(hash: string, open: readonly PeerStatus[]): void {
-    const unreached = open.filter(({ state }) => state === "unreached" || state === "unresolved");
+    const unreached = open.filter(({ state }) => ["unreached", "unresolved", "stale"].includes(state));
     if (unreached.every(({ peerString }) => this.#unreached.has(peerString))) return;
     for (const { peerString } of unreached) this.#unreached.add(peerString);
-    const peers = unreached.map(({ detail, peerString }) => peerString + (detail ? ` (${detail})` : ""));
+    const peers = unreached.map(
+      ({ detail, peerString, refusal }) => peerString + (detail && !refusal ? ` (${detail})` : ""),
+    );
     this.#outcome = undefined;
     this.#log.warn(
       { event: "peers.unconfirmed", hash, count: unreached.length },

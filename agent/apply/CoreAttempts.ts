@@ -104,6 +104,11 @@ export class CoreAttempts {
     }
   }
 
+  /** Ends the backoff of these addresses. */
+  forget(addresses: readonly string[]): void {
+    for (const address of addresses) this.#dials.delete(address);
+  }
+
   reloaded(mounted: string, state: Exclude<ReloadState, "untried">, now: number): void {
     const { failures } = this.#reload;
     const nextAt = now + backoffDelay(reloadRetry, failures, this.#random);

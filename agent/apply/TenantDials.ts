@@ -5,6 +5,8 @@ import type { Contact } from "./contact/PeerContacts.ts";
 /** An address for Core to dial, and who lists it. */
 export interface DialTarget extends Pick<Peer, "ip" | "port" | "peerString"> {
   readonly tenants: readonly string[];
+  /** It follows a failed dial to the advertised address, and has no backoff of its own. */
+  readonly isFallback?: boolean;
 }
 
 interface TenantDial {

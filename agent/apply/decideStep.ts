@@ -30,7 +30,7 @@ const eagerRetry = 5_000;
 /** Milliseconds until the peer may be dialed; 0 or less if it may be dialed now. */
 function waitOf(peer: DialTarget, { verdict, planned, missing, attempts, now }: StepInput): number {
   const record = attempts.dial(peer.peerString);
-  if (!record) return 0;
+  if (!record || peer.isFallback) return 0;
   const isInNeed = verdict === "able" && 2 * missing.length >= planned;
   return Math.min(record.nextAt, isInNeed ? record.lastAt + eagerRetry : Infinity) - now;
 }
@@ -94,6 +94,8 @@ export interface NextLookInput {
   readonly peers: readonly PeerStatus[];
   /** Milliseconds since Core last received a request to act. */
   readonly sinceAction: number;
+  /** Core has outbound peers that are not listed, and may replace a validator with another one. */
+  readonly isCrowded?: boolean;
 }
 
 const pace = 100;
@@ -104,7 +106,7 @@ const waiting = 5_000;
 
 const proving = 2_000;
 
-/** Checks are more frequent while Core starts, so that it is connected as soon as possible. */
+/** Core begins to fill its outbound slots 2 s after its start, however long that took (OverlayManagerImpl::start). */
 const starting = 1_000;
 
 const startingReasons: ReadonlySet<string> = new Set(["unreachable", "booting"]);
@@ -112,10 +114,12 @@ const startingReasons: ReadonlySet<string> = new Set(["unreachable", "booting"])
 /** Milliseconds of checks with the same reason before they slow down. Most Cores recover sooner. */
 const patience = 60_000;
 
-function waitDelay(waitingFor: string, streak: number): number {
+function waitDelay(waitingFor: string, { isCrowded = false, streak }: NextLookInput): number {
   if (waitingFor === "proving") return proving;
-  const delay = startingReasons.has(waitingFor) ? starting : waiting;
-  return Math.min(steady, delay * 1.5 ** Math.max(0, streak - patience / delay));
+  if (startingReasons.has(waitingFor)) return starting;
+  // Out of sync, Core drops a random outbound peer each minute (OverlayManagerImpl::tick, v27.1.0).
+  if (isCrowded) return waiting;
+  return Math.min(steady, waiting * 1.5 ** Math.max(0, streak - patience / waiting));
 }
 
 /**
@@ -132,15 +136,15 @@ function settleDelay(sinceAction: number): number {
 
 /**
  * Milliseconds until the next check if nothing else triggers one: 0.1 s after a step, and when a pending handshake
- * should be complete. While Core is not healthy, every 5 s, or every second while it starts; after a minute, checks
- * slow down to one every 30 s. Otherwise, after 30 s or when a retry is due.
+ * should be complete. Every second while Core starts. While it is not healthy, every 5 s; after a minute, checks slow
+ * down to one every 30 s, unless other peers compete for its slots. Otherwise, after 30 s or when a retry is due.
  */
 export function planNextLook(input: NextLookInput): number {
-  const { step, waitingFor, streak, peers, sinceAction } = input;
+  const { step, waitingFor, peers, sinceAction } = input;
   if (step.do !== "nothing") return pace;
   const settling = peers.some(({ planned, state }) => planned && (state === "asked" || state === "pending"));
   const delays = [steady, step.dueIn];
   if (settling) delays.push(settleDelay(sinceAction));
-  if (waitingFor !== undefined) delays.push(waitDelay(waitingFor, streak));
+  if (waitingFor !== undefined) delays.push(waitDelay(waitingFor, input));
   return Math.max(pace, Math.min(...delays));
 }

@@ -12,6 +12,7 @@ import type { AgentSettings } from "../agentSettings.ts";
 import type { CorePeer } from "../core/CoreApi.ts";
 import type { Peering } from "./assessPeering.ts";
 import type { Contact } from "./contact/PeerContacts.ts";
+import type { StaleConnection } from "./drop/StaleConnections.ts";
 
 export interface ProblemInput {
   readonly peering: Pick<Peering, "isListed" | "obstacle" | "special">;
@@ -24,6 +25,7 @@ export interface ProblemInput {
   readonly silent: readonly { readonly peer: AnyPeer; readonly detail: string }[];
   /** Core's own node id, if it was asked for it. */
   readonly nodeId: string | undefined;
+  readonly stale?: readonly StaleConnection[];
 }
 
 type ProblemSettings = Pick<AgentSettings, "candidate" | "pod">;
@@ -95,7 +97,7 @@ function placeOf({ name, namespace, peerString }: AnyPeer): string {
 
 /** Only pods of this cluster count: a static peer or another cluster's entry may be a second way to the same Core. */
 function findSharedNodeIds(
-  { contacts = [], nodeId }: ProblemInput,
+  { contacts = [], nodeId, stale = [] }: ProblemInput,
   { pod }: ProblemSettings,
 ): SharedNodeId[] {
   const pods = new Map<string, Set<string>>();
@@ -103,6 +105,15 @@ function findSharedNodeIds(
   for (const { nodeId: id, peer } of contacts)
     if (id !== undefined && peer.pod !== undefined && peer.cluster === undefined)
       pods.set(id, (pods.get(id) ?? new Set<string>()).add(`${peer.namespace}/${peer.pod}`));
+  for (const { connection, former, successor, verdict } of stale) {
+    if (verdict !== "duplicate" || !successor) continue;
+    const [before, now] = [former.peer, successor].map(
+      ({ name, namespace, pod: own = name }) => `${namespace}/${own}`,
+    );
+    // A pod that was deleted by force may still run, under the name of its replacement.
+    const both = [before === now ? `${before} at ${former.podAddress}` : `${before}`, `${now}`];
+    pods.set(connection.id, new Set([...(pods.get(connection.id) ?? []), ...both]));
+  }
   const shared = [...pods].filter(([, names]) => names.size > 1);
   return shared.map(([id, names]) => ({ nodeId: id, pods: [...names].sort() }));
 }

@@ -12,6 +12,8 @@ export interface CorePeer {
   readonly authenticated: boolean;
   /** Empty during the handshake: Core then reports only the address. */
   readonly id: string;
+  /** Of an authenticated connection, rounded down. */
+  readonly ageSeconds?: number;
 }
 
 /** The answer to `/peers`. */
@@ -63,6 +65,12 @@ export interface CoreApi {
    * (OverlayManagerImpl::connectToImpl, v27.1.0).
    */
   connect(ip: string, port: number, signal: AbortSignal): Promise<CoreResult<void>>;
+  /** Ends the authenticated connection with this node id. It never bans. Fails if there is no such connection. */
+  dropPeer(id: string, signal: AbortSignal): Promise<CoreResult<void>>;
+  /** The node ids of Core's quorum set. */
+  quorumSet(signal: AbortSignal): Promise<CoreResult<ReadonlySet<string>>>;
+  /** How many outbound connections Core has refused since it started; see refusedOutboundMeter. */
+  refusedOutbound(signal: AbortSignal): Promise<CoreResult<number>>;
   /** Fails with `unknown-command` on every released Core (up to 27.1). */
   configReload(signal: AbortSignal): Promise<CoreResult<void>>;
 }

@@ -4,9 +4,11 @@ import type { Clock } from "../../lib/runtime/Clock.ts";
 import { AnswerTooLargeError } from "../../lib/runtime/JsonValueCounter.ts";
 import { DeadlineError, withDeadline } from "../../lib/runtime/withDeadline.ts";
 import type { CoreApi, CoreFailure, CorePeers, CoreResult } from "./CoreApi.ts";
-import { type CoreAnswer, coreFailure, readConfigReload, readConnect } from "./readAnswer.ts";
+import { type CoreAnswer, coreFailure, readConfigReload, readConnect, readDropPeer } from "./readAnswer.ts";
 import { readInfo } from "./readInfo.ts";
 import { readPeers } from "./readPeers.ts";
+import { readQuorumMembers } from "./readQuorumMembers.ts";
+import { readRefusedOutbound, refusedOutboundMeter } from "./readRefusedOutbound.ts";
 
 /** `/peers` takes about 60 KB with all default slots in use: 8 + 64 authenticated and 500 pending. */
 const maxBytes = 1024 * 1024;
@@ -79,6 +81,18 @@ export class HttpCoreApi implements CoreApi {
 
   connect(ip: string, port: number, signal: AbortSignal): Promise<CoreResult<void>> {
     return this.#call(`/connect?peer=${encodeURIComponent(ip)}&port=${port}`, readConnect, signal);
+  }
+
+  dropPeer(id: string, signal: AbortSignal): Promise<CoreResult<void>> {
+    return this.#call(`/droppeer?node=${encodeURIComponent(id)}`, readDropPeer, signal);
+  }
+
+  quorumSet(signal: AbortSignal): Promise<CoreResult<ReadonlySet<string>>> {
+    return this.#call("/quorum?fullkeys=true", readQuorumMembers, signal);
+  }
+
+  refusedOutbound(signal: AbortSignal): Promise<CoreResult<number>> {
+    return this.#call(`/metrics?enable=${refusedOutboundMeter}`, readRefusedOutbound, signal);
   }
 
   configReload(signal: AbortSignal): Promise<CoreResult<void>> {

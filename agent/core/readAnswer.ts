@@ -58,6 +58,14 @@ export function readConnect(answer: CoreAnswer): CoreResult<void> {
   return coreFailure("unreadable", `/connect answered ${JSON.stringify(body.value)}`);
 }
 
+/** Parses the answer to `/droppeer`. Source: CommandHandler::dropPeer in src/main/CommandHandler.cpp, v27.1.0. */
+export function readDropPeer(answer: CoreAnswer): CoreResult<void> {
+  const body = readAnswer(answer);
+  if (!body.ok) return body;
+  if (body.value.trimStart().startsWith("Drop peer:")) return { ok: true, value: undefined };
+  return coreFailure("unreadable", `/droppeer answered ${JSON.stringify(body.value)}`);
+}
+
 /**
  * Parses the answer to config-reload. No released Core has the command, so its format is open: any answer with status
  * 200 counts, except HTML, errors and truncated JSON.

@@ -10,7 +10,9 @@ const directions = ["inbound", "outbound"] as const;
 function readEntry(entry: unknown, group: Group): CorePeer | undefined {
   if (typeof entry === "string") return { address: entry, id: "", ...group };
   if (!isRecord(entry) || typeof entry.address !== "string") return undefined;
-  return { address: entry.address, id: typeof entry.id === "string" ? entry.id : "", ...group };
+  const { address, elapsed, id } = entry;
+  const age = typeof elapsed === "number" && { ageSeconds: elapsed };
+  return { address, id: typeof id === "string" ? id : "", ...group, ...age };
 }
 
 /** Core writes an empty list as `null`. Any other value that is not a list counts as one unreadable entry. */

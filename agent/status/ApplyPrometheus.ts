@@ -1,7 +1,7 @@
-import { Histogram } from "prom-client";
+import { Histogram, type Registry } from "prom-client";
 import type { PeeringProblems } from "../../lib/contract/status/AgentStatus.ts";
 import type { Quorum } from "../../lib/contract/status/Quorum.ts";
-import { peerSources } from "../../lib/contract/status/statusCodes.ts";
+import { type DropReason, dropReasons, peerSources } from "../../lib/contract/status/statusCodes.ts";
 import type { ApplyGauges, ApplyMetrics } from "../apply/ApplyReport.ts";
 import type { MountedMetrics } from "../files/MountedList.ts";
 import { MetricSet } from "./MetricSet.ts";
@@ -32,6 +32,16 @@ export class ApplyPrometheus extends MetricSet implements ApplyMetrics, MountedM
     "Requests to Core to connect to a peer",
     ["asked", "failed"],
   );
+  readonly #drops = this.counter(
+    "stellar_peer_agent_core_drops_total",
+    "Connections that the agent made Core drop, by reason: dead, room.",
+    "reason",
+  );
+  readonly #refusals = this.gauge(
+    "stellar_peer_agent_peers_rejected",
+    "Peers that answer on Core's network but are refused, by reason.",
+    "reason",
+  );
   readonly #confirmation = new Histogram({
     name: "stellar_peer_agent_confirmation_seconds",
     help: "Time from a change of peers until Core was connected to all planned peers.",
@@ -40,7 +50,7 @@ export class ApplyPrometheus extends MetricSet implements ApplyMetrics, MountedM
   });
   readonly #healthy = this.gauge(
     "stellar_peer_agent_core_healthy",
-    "1 while Core passes the health gate, or is the only validator of its network.",
+    "1 while Core is healthy, or is the only validator of its network.",
   );
   readonly #differs = this.gauge(
     "stellar_peer_agent_list_differs_seconds",
@@ -93,6 +103,11 @@ export class ApplyPrometheus extends MetricSet implements ApplyMetrics, MountedM
     "phase",
   );
 
+  constructor(registry: Registry) {
+    super(registry);
+    for (const reason of Object.keys(dropReasons)) this.#drops.inc({ reason }, 0);
+  }
+
   listReceived(): void {
     this.#received.inc();
   }
@@ -114,6 +129,10 @@ export class ApplyPrometheus extends MetricSet implements ApplyMetrics, MountedM
     this.#dials.inc({ result });
   }
 
+  dropped(reason: DropReason): void {
+    this.#drops.inc({ reason });
+  }
+
   confirmed(milliseconds: number): void {
     this.#confirmation.observe(milliseconds / 1_000);
   }
@@ -126,6 +145,8 @@ export class ApplyPrometheus extends MetricSet implements ApplyMetrics, MountedM
     if (source !== undefined) this.#source.set({ source }, 1);
     this.#peers.set({ state: "planned" }, planned);
     this.#peers.set({ state: "connected" }, connected);
+    this.#refusals.reset();
+    for (const reason of gauges.refusals ?? []) this.#refusals.inc({ reason });
     this.#unread.set(unread);
     this.#quorumSeen(quorum);
     this.#problemsSeen(problems);

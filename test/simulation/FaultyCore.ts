@@ -43,6 +43,18 @@ export class FaultyCore implements CoreApi {
     });
   }
 
+  dropPeer(id: string, signal: AbortSignal): Promise<CoreResult<void>> {
+    return this.#call(signal, () => this.#options.core.dropPeer(id, signal));
+  }
+
+  quorumSet(signal: AbortSignal): Promise<CoreResult<ReadonlySet<string>>> {
+    return this.#call(signal, () => this.#options.core.quorumSet(signal));
+  }
+
+  refusedOutbound(signal: AbortSignal): Promise<CoreResult<number>> {
+    return this.#call(signal, () => this.#options.core.refusedOutbound(signal));
+  }
+
   configReload(signal: AbortSignal): Promise<CoreResult<void>> {
     return this.#call(signal, () => {
       this.#options.onReload();

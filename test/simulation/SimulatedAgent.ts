@@ -28,6 +28,7 @@ const metrics = {
     listRefused: ignore,
     reloaded: ignore,
     dialed: ignore,
+    dropped: ignore,
     confirmed: ignore,
     looked: ignore,
   },

@@ -28,12 +28,11 @@ interface LookupsOptions<T> {
   /** Milliseconds for which a result is good. */
   readonly refresh: number;
   readonly retry: BackoffPolicy;
+  /** Milliseconds for one attempt; 5 s by default. */
+  readonly deadline?: number;
   /** An answer changed. */
   readonly onChange: () => void;
 }
-
-/** Milliseconds for one attempt. */
-const deadline = 5_000;
 
 /** Milliseconds to wait while there is no key. */
 const idle = 3_600_000;
@@ -100,7 +99,7 @@ export class Lookups<T> {
   }
 
   async #lookUp(key: string, { answer, failures }: Entry<T>, signal: AbortSignal): Promise<void> {
-    const { clock, lookUp, random, refresh, retry } = this.#options;
+    const { clock, deadline = 5_000, lookUp, random, refresh, retry } = this.#options;
     try {
       const value = await withDeadline(clock, deadline, signal, (inner) => lookUp(key, inner));
       this.#learn(key, { answer: { value }, failures: 0, nextAt: clock.monotonic() + refresh });

@@ -17,7 +17,11 @@ export interface Contact {
   readonly isAwaited?: boolean;
   /** Where Core can dial it, as `ip:port`, best first. One connection is enough. */
   readonly addresses: readonly string[];
+  /** The second address is its pod's, to be dialed only if the advertised one fails. */
+  readonly hasFallback?: boolean;
   readonly connection: CorePeer | undefined;
+  /** The first of its addresses at which a Core answers the agent, and the node id that it claims. */
+  readonly answer?: { readonly address: string; readonly id: string } | undefined;
   /** Of the Core at its pod's own address, if known. An advertised address may lead to another pod. */
   readonly nodeId?: string | undefined;
   /** Its address leads to this very Core. */
@@ -152,12 +156,16 @@ export class PeerContacts {
         : addresses.map((address) => this.#ids.get(idKey(peer, address)));
       const ids = answers.map(({ value }) => value).filter((id) => id !== undefined);
       const problem = this.#nameProblem(peer) ?? answers.find(({ failure }) => failure)?.failure;
+      const answering = answers.findIndex(({ failure, value }) => value !== undefined && !failure);
+      const [address, id] = [addresses[answering], answers[answering]?.value];
       const direct = podAddresses.get(peer.peerString) ?? (peer.external === true ? "" : peer.peerString);
       return {
         peer,
         tenants: [...new Set(query.entriesAt.get(peer.peerString)?.map(tenantOf))],
         planned: planned.has(peer.peerString),
         addresses,
+        hasFallback: addresses.length === 2 && addresses[1] === podAddresses.get(peer.peerString),
+        answer: address === undefined || id === undefined ? undefined : { address, id },
         connection: pick(addresses, byAddress) ?? pick(ids, byId),
         nodeId: byAddress.get(direct)?.id || answers[addresses.indexOf(direct)]?.value,
         isSelf: this.#leadsHere(peer, addresses, ids),
@@ -177,7 +185,9 @@ export class PeerContacts {
   ): void {
     const planned = contacts.filter((contact) => contact.planned);
     this.#names.want(
-      planned
+      contacts
+        // The addresses of static peers are always needed, so that none is dropped.
+        .filter((contact) => contact.planned || contact.peer.nodeType === "External")
         .map(({ peer }) => peer)
         .filter(isNamed)
         .map(({ host }) => host),
@@ -191,11 +201,16 @@ export class PeerContacts {
     this.#ids.want(asked.length > 0 ? [...asked, this.#own.peerPort] : []);
   }
 
-  /** The pod's own address comes first, so that validators of one cluster need no load balancer to reach each other. */
+  /**
+   * The advertised address comes first: Core may prefer it (PREFERRED_PEERS, or the ADDRESS of a validator of its home
+   * domain), and drops other connections at will. With another port than the pod's, no preference holds, because Core
+   * files a connection under the port that the peer announces (Peer::recvHello in src/overlay/Peer.cpp, v27.1.0).
+   */
   #addressesOf(peer: AnyPeer, podAddresses: ReadonlyMap<string, string>): readonly string[] {
     const advertised = isNamed(peer) ? this.#resolved(peer) : [peer.peerString];
     const pod = podAddresses.get(peer.peerString);
-    const all = pod === undefined ? advertised : [pod, ...advertised];
+    const isPreferable = pod?.endsWith(`:${peer.port}`) === true;
+    const all = pod === undefined ? advertised : isPreferable ? [...advertised, pod] : [pod, ...advertised];
     return all.filter((address) => address !== this.#own.address);
   }
 

@@ -15,14 +15,6 @@ export function areInVain({ attempts, lastAt }: Attempts, now: number): boolean 
   return attempts > 1 || now - lastAt >= patience;
 }
 
-/**
- * A Core refuses an outbound connection after its handshake if all its slots are taken (TARGET_PEER_CONNECTIONS; see
- * PeersList::acceptAuthenticatedPeer in src/overlay/OverlayManagerImpl.cpp, v27.1.0). The other causes are in
- * Peer::recvHello (src/overlay/Peer.cpp). Core tells nobody which it is.
- */
-const refused =
-  "it answers, but no connection lasts: Core may have no free slot, their clocks or versions may differ, or one has banned the other";
-
 function stateOf(contact: Contact, attempts: Attempts | undefined, now: number): PeerState {
   const { addresses, connection, isSelf, planned, problem } = contact;
   if (connection?.authenticated) return "connected";
@@ -41,11 +33,10 @@ export function describePeers(
   now: number,
 ): readonly PeerStatus[] {
   return contacts.map((contact) => {
-    const { addresses, answers, connection, isSelf, nodeId, peer, planned, problem } = contact;
+    const { addresses, connection, isSelf, nodeId, peer, planned, problem } = contact;
     const { cluster, namespace, name, peerString } = peer;
     const attempts = attemptsAt(addresses);
     const state = stateOf(contact, attempts, now);
-    const detail = problem ?? (state === "unreached" && answers ? refused : undefined);
     const isElsewhere = connection && connection.address !== peerString;
     return {
       ...(cluster !== undefined && { cluster }),
@@ -58,7 +49,7 @@ export function describePeers(
       ...(connection && { direction: connection.direction }),
       ...(isElsewhere && { address: connection.address }),
       ...(nodeId !== undefined && { nodeId }),
-      ...(detail !== undefined && { detail }),
+      ...(problem !== undefined && { detail: problem }),
     };
   });
 }

@@ -38,6 +38,7 @@ describe("an applier", () => {
       source: "picture",
       planned: 3,
       connected: 3,
+      refusals: [],
       unread: 0,
       differs: 0,
       problems: {
@@ -103,7 +104,7 @@ describe("an applier", () => {
     assert.equal(scene.status().otherNetworks, 2);
   });
 
-  it("dials a pod's own address, and the advertised one only if that does not answer", async () => {
+  it("dials the advertised address, and the pod's own only if that does not answer", async () => {
     const scene = await open().startHealthy();
     const three = makeValidator(3, { ip: "203.0.113.3" });
     const four = makeValidator(4, { ip: "203.0.113.4" });
@@ -114,15 +115,14 @@ describe("an applier", () => {
       [own.peerString, scene.core.address],
     ]);
     scene.join(three, { key: "v3" });
-    scene.other(4).stop();
-    scene.join(four, { key: "v4" });
     scene.picture.see([...scene.peers.slice(0, 2), three, four, own], { podAddresses });
     scene.run();
     await scene.clock.advance(minute);
     const { v3, v4, v5 } = scene.states();
     assert.deepEqual([v3, v4, v5], ["connected", "connected", "unreached"]);
     const dialed = scene.dialed();
-    assert.ok(dialed.includes("10.0.0.3:11625") && !dialed.includes(three.peerString));
+    assert.ok(dialed.includes(three.peerString) && !dialed.includes("10.0.0.3:11625"));
+    assert.ok(dialed.indexOf(four.peerString) < dialed.indexOf("10.0.0.4:11625"));
     assert.ok(dialed.indexOf("10.0.0.4:11625") < dialed.indexOf(four.peerString));
     assert.ok(!dialed.includes(scene.core.address), "never itself");
   });
@@ -187,7 +187,8 @@ describe("an applier", () => {
       .status()
       .peers.filter(({ state }) => state === "unreached")
       .map(({ peerString }) => peerString);
-    assert.ok(scene.dialed().filter((address) => address === first).length <= 18);
+    // Two of the dials measure who refuses.
+    assert.ok(scene.dialed().filter((address) => address === first).length <= 18 + 2);
   });
 
   it("needs no further peer if others of the list have Core's slots, as after a rolling restart", async () => {

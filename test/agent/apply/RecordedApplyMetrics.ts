@@ -15,6 +15,10 @@ export class RecordedApplyMetrics implements ApplyMetrics {
     this.counted.push(`dialed ${result}`);
   }
 
+  dropped(reason: string): void {
+    this.counted.push(`dropped ${reason}`);
+  }
+
   confirmed(milliseconds: number): void {
     this.confirmations.push(milliseconds);
   }

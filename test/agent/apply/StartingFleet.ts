@@ -18,6 +18,7 @@ const log = { debug: nothing, info: nothing, warn: nothing, error: nothing };
 const metrics = {
   reloaded: nothing,
   dialed: nothing,
+  dropped: nothing,
   confirmed: nothing,
   looked: nothing,
 };

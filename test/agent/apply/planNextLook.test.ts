@@ -49,11 +49,15 @@ describe("the next check of Core", () => {
     for (const streak of [0, 1, 9]) assert.equal(next({ waitingFor: "proving", streak }), 2_000);
   });
 
-  it("comes every second for a minute while Core starts, then less often, up to 30 s", () => {
+  it("comes every second while Core starts, however long that takes", () => {
     for (const waitingFor of ["unreachable", "booting"]) {
-      const delays = [0, 1, 60, 61, 62, 100].map((streak) => next({ waitingFor, streak }));
-      assert.deepEqual(delays, [1_000, 1_000, 1_000, 1_500, 2_250, 30_000]);
+      const delays = [0, 61, 100_000].map((streak) => next({ waitingFor, streak }));
+      assert.deepEqual(delays, [1_000, 1_000, 1_000]);
     }
+  });
+
+  it("keeps coming every 5 s while an unhealthy Core may give a validator's slot to another peer", () => {
+    assert.equal(next({ waitingFor: "not-synced", streak: 100, isCrowded: true }), 5_000);
   });
 
   it("comes every 5 s for a minute while Core is not healthy, then less often, up to 30 s", () => {

@@ -89,9 +89,11 @@ describe("Core's admin HTTP", () => {
     const entry = { address: "10.0.0.2:11625", direction: "outbound" };
     assert.deepEqual(await connectionsOf(alice), [{ ...entry, id: "", authenticated: false }]);
     await clock.advance(200);
-    assert.deepEqual(await connectionsOf(alice), [{ ...entry, id: "bob", authenticated: true }]);
+    assert.deepEqual(await connectionsOf(alice), [
+      { ...entry, id: "bob", authenticated: true, ageSeconds: 0 },
+    ]);
     const inbound = { address: "10.0.0.1:11625", id: "alice", direction: "inbound", authenticated: true };
-    assert.deepEqual(await connectionsOf(bob), [inbound]);
+    assert.deepEqual(await connectionsOf(bob), [{ ...inbound, ageSeconds: 0 }]);
   });
 
   it("recognizes whether Core has config-reload", async () => {

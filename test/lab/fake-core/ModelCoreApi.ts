@@ -4,9 +4,12 @@ import {
   coreFailure,
   readConfigReload,
   readConnect,
+  readDropPeer,
 } from "../../../agent/core/readAnswer.ts";
 import { readInfo, readQuorumSet } from "../../../agent/core/readInfo.ts";
 import { readPeers } from "../../../agent/core/readPeers.ts";
+import { readQuorumMembers } from "../../../agent/core/readQuorumMembers.ts";
+import { readRefusedOutbound, refusedOutboundMeter } from "../../../agent/core/readRefusedOutbound.ts";
 import type { CoreInfo } from "../../../lib/contract/status/AgentStatus.ts";
 import type { CoreModel, RecordedRequest } from "./CoreModel.ts";
 import { quorumSetOf } from "./renderAnswers.ts";
@@ -29,13 +32,16 @@ function infoOf(core: CoreModel, asked: RecordedRequest): CoreInfo {
 
 /** Builds the agent's view of `/peers` without rendering and parsing text. */
 function peersOf(core: CoreModel): CorePeers {
-  const { network } = core.options;
-  const authenticated = network.connectionsOf(core).map(({ address, direction, other }): CorePeer => ({
-    address,
-    id: other.key,
-    direction,
-    authenticated: true,
-  }));
+  const { clock, network } = core.options;
+  const authenticated = network
+    .connectionsOf(core)
+    .map(({ address, authenticatedAt, direction, other }): CorePeer => ({
+      address,
+      id: other.key,
+      direction,
+      authenticated: true,
+      ageSeconds: Math.floor((clock.monotonic() - authenticatedAt) / 1_000),
+    }));
   const pending = network
     .pendingOf(core)
     .map(({ address, direction }): CorePeer => ({ address, id: "", direction, authenticated: false }));
@@ -71,6 +77,18 @@ export class ModelCoreApi implements CoreApi {
 
   connect(ip: string, port: number, signal: AbortSignal): Promise<CoreResult<void>> {
     return this.#call(`/connect?peer=${encodeURIComponent(ip)}&port=${port}`, readConnect, signal);
+  }
+
+  dropPeer(id: string, signal: AbortSignal): Promise<CoreResult<void>> {
+    return this.#call(`/droppeer?node=${encodeURIComponent(id)}`, readDropPeer, signal);
+  }
+
+  quorumSet(signal: AbortSignal): Promise<CoreResult<ReadonlySet<string>>> {
+    return this.#call("/quorum?fullkeys=true", readQuorumMembers, signal);
+  }
+
+  refusedOutbound(signal: AbortSignal): Promise<CoreResult<number>> {
+    return this.#call(`/metrics?enable=${refusedOutboundMeter}`, readRefusedOutbound, signal);
   }
 
   configReload(signal: AbortSignal): Promise<CoreResult<void>> {

@@ -22,6 +22,9 @@ export function openLook(validators: number): () => Promise<unknown> {
     info: async () => ({ ok: true, value: makeInfo() }),
     peers: async () => ({ ok: true, value: { connections, unread: 0 } }),
     connect: async () => done,
+    dropPeer: async () => done,
+    quorumSet: async () => ({ ok: true, value: new Set() }),
+    refusedOutbound: async () => ({ ok: true, value: 0 }),
     configReload: async () => done,
   };
   const { signal } = new AbortController();

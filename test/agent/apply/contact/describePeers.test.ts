@@ -77,11 +77,4 @@ describe("the state of a peer", () => {
     const [status] = describePeers([{ ...missing, connection: away, problem }], () => undefined, now);
     assert.deepEqual([status?.address, status?.detail], ["192.0.2.7:11625", problem]);
   });
-
-  it("comes with a hint at Core's slots if it answers the agent and Core does not keep it", () => {
-    const detailOf = (differing: Partial<Contact>): string | undefined =>
-      describePeers([{ ...missing, ...differing }], () => ({ attempts: 2, lastAt: now }), now)[0]?.detail;
-    assert.match(detailOf({ answers: true }) ?? "", /no free slot/);
-    assert.equal(detailOf({ answers: false }), undefined);
-  });
 });

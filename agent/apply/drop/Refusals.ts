@@ -1,0 +1,78 @@
+/** Who ended a dial to a peer that answers, as far as Core's count of its own refusals shows. */
+export type RefusalCause = "slots-full" | "preferred-only" | "remote";
+
+/** Core's state just before a dial, or after its end. */
+export interface SlotSample {
+  /** Core's count of the outbound connections that it has refused. */
+  readonly refused: number;
+  /** The number of its authenticated outbound peers. */
+  readonly outbound: number;
+}
+
+export interface Refusal {
+  /** Of the last dial. */
+  readonly cause: RefusalCause;
+  /** The last cause that two dials in a row had: Core also counts refusals of its own dials. */
+  readonly confirmed: RefusalCause | undefined;
+  /** The number of dials that were measured. */
+  readonly count: number;
+  /** The number of outbound peers after the last one. */
+  readonly outbound: number;
+  /** When the first and the last one ended, in monotonic milliseconds. */
+  readonly firstAt: number;
+  readonly lastAt: number;
+}
+
+/**
+ * Core does not show its configuration, but it has at least as many outbound slots as it has ever filled. If it refuses
+ * with fewer, slots are not the cause.
+ */
+export function causeOf(before: SlotSample, after: SlotSample, mostOutbound: number): RefusalCause {
+  if (after.refused <= before.refused) return "remote";
+  const hadFreeSlot = Math.max(before.outbound, after.outbound) < Math.max(1, mostOutbound);
+  return hadFreeSlot ? "preferred-only" : "slots-full";
+}
+
+/** Measures why dials fail, by peerString, during one run of Core. */
+export class Refusals {
+  readonly #dials = new Map<string, SlotSample>();
+  readonly #refusals = new Map<string, Refusal>();
+  #mostOutbound = 0;
+
+  get(peerString: string): Refusal | undefined {
+    return this.#refusals.get(peerString);
+  }
+
+  /** True from a measured dial until its end. */
+  isDialing(peerString: string): boolean {
+    return this.#dials.has(peerString);
+  }
+
+  /** Notes the number of outbound peers, and forgets all peers but these. */
+  observe(outbound: number, unconnected: ReadonlySet<string>): void {
+    this.#mostOutbound = Math.max(this.#mostOutbound, outbound);
+    for (const known of [this.#dials, this.#refusals])
+      for (const peerString of known.keys()) if (!unconnected.has(peerString)) known.delete(peerString);
+  }
+
+  dialed(peerString: string, before: SlotSample): void {
+    this.#dials.set(peerString, before);
+  }
+
+  /** The dial left no connection. Without a sample, it shows nothing. */
+  ended(peerString: string, after: SlotSample | undefined, now: number): void {
+    const before = this.#dials.get(peerString);
+    this.#dials.delete(peerString);
+    if (!before || !after) return;
+    const cause = causeOf(before, after, this.#mostOutbound);
+    const last = this.#refusals.get(peerString);
+    this.#refusals.set(peerString, {
+      cause,
+      confirmed: last?.cause === cause ? cause : last?.confirmed,
+      count: (last?.count ?? 0) + 1,
+      outbound: after.outbound,
+      firstAt: last?.firstAt ?? now,
+      lastAt: now,
+    });
+  }
+}

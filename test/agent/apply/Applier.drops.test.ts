@@ -1,0 +1,246 @@
+import assert from "node:assert/strict";
+import { afterEach, describe, it } from "node:test";
+import { coreFailure } from "../../../agent/core/readAnswer.ts";
+import type { CoreModelOptions } from "../../lab/fake-core/CoreModel.ts";
+import { PublicPeers } from "../../lab/fake-core/PublicPeers.ts";
+import { ApplierScene, type ApplierSceneOptions } from "./ApplierScene.ts";
+import { makeValidator } from "./makeValidator.ts";
+
+const minute = 60_000;
+
+let scene: ApplierScene;
+
+afterEach(async () => {
+  assert.deepEqual([...scene.core.database.bans], []);
+  await scene.end();
+});
+
+const peer = (name: string) => scene.status().peers.find((each) => each.name === name);
+const why = (name: string) => [peer(name)?.refusal?.reason, peer(name)?.refusal?.noDrop];
+const dropped = () => scene.core.drops.map(({ connection }) => connection.address);
+
+interface Crowding extends ApplierSceneOptions {
+  readonly setting?: string;
+  readonly slots?: number;
+  /** Options that depend on the public peers' addresses. */
+  readonly coreOf?: (crowd: readonly string[]) => Partial<CoreModelOptions>;
+  readonly crowd?: Partial<CoreModelOptions>;
+  readonly siblings?: Partial<CoreModelOptions>;
+}
+
+/** Public peers fill Core's outbound slots before its agent runs. The other validators never dial. */
+async function crowded(options: Crowding = {}): Promise<readonly string[]> {
+  const { coreOf, crowd, setting = "auto", siblings, slots = 3, validators = 3 } = options;
+  const knownPeers = Array.from({ length: slots + 2 }, (_, index) => `198.18.0.${index + 1}:11625`);
+  scene = new ApplierScene({
+    ...options,
+    validators,
+    environment: { ...(setting && { DROP_PEERS: setting }), ...options.environment },
+    core: { outboundSlots: slots, knownPeers, ...coreOf?.(knownPeers) },
+  });
+  for (const other of scene.peers.slice(1)) scene.join(other, { passive: true, ...siblings });
+  const outside = new PublicPeers({
+    clock: scene.clock,
+    network: scene.network,
+    passphrase: scene.core.passphrase,
+  });
+  outside.start(knownPeers.length, crowd);
+  scene.core.start();
+  outside.startCaller([scene.core.address]);
+  await scene.clock.advance(20_000);
+  return knownPeers;
+}
+
+describe("an agent whose Core has no free outbound slot", () => {
+  for (const slots of [3, 8])
+    it(`drops one public peer of ${slots} for each sibling within 15 s, and none at rest`, async () => {
+      await crowded({ slots });
+      scene.publish().run();
+      await scene.clock.advance(15_000);
+      assert.deepEqual(scene.states(), { v2: "connected", v3: "connected" });
+      await scene.clock.advance(10 * minute);
+      assert.deepEqual(scene.status().drops, { setting: "auto", dead: 0, room: 2 });
+      assert.equal(dropped().length, 2);
+      assert.equal(scene.log.about("core.drop").length, 2);
+      assert.equal(scene.metrics.times("dropped room"), 2);
+      assert.deepEqual(scene.log.about("peers.rejected"), []);
+    });
+
+  for (const setting of ["", "never", "dead"])
+    it(`drops nothing with DROP_PEERS "${setting}", and logs the cure once`, async () => {
+      await crowded({ setting, validators: 2 });
+      scene.publish().run();
+      await scene.clock.advance(10 * minute);
+      assert.deepEqual([dropped(), why("v2")], [[], ["slots-full", "disabled"]]);
+      assert.match(peer("v2")?.detail ?? "", /PREFERRED_PEER_KEYS/);
+      assert.equal(scene.log.about("peers.rejected").length, 1);
+    });
+
+  it("leaves half of the slots to others", async () => {
+    await crowded({ slots: 4, validators: 5 });
+    scene.publish().run();
+    await scene.clock.advance(minute);
+    assert.equal(dropped().length, 2);
+    const refusals = scene.status().peers.flatMap(({ refusal }) => refusal?.noDrop ?? []);
+    assert.deepEqual(refusals, ["reserved", "reserved"]);
+  });
+
+  for (const quorumMember of [false, true])
+    it(`makes room for another namespace only if it is in the quorum set: ${quorumMember}`, async () => {
+      await crowded({ validators: 2, siblings: { quorumMember } });
+      scene.publish([makeValidator(1), makeValidator(2, { namespace: "tenant" })]).run();
+      await scene.clock.advance(minute);
+      assert.equal(dropped().length, quorumMember ? 1 : 0);
+      assert.deepEqual(why("v2"), quorumMember ? [undefined, undefined] : ["slots-full", "foreign"]);
+    });
+
+  it("drops no member of the quorum set", async () => {
+    await crowded({ crowd: { quorumMember: true } });
+    scene.publish().run();
+    await scene.clock.advance(30_000);
+    assert.deepEqual([dropped(), why("v2")], [[], ["slots-full", "protected"]]);
+  });
+
+  it("drops no static peer, whether it is given by address or by name", async () => {
+    const STATIC_PEERS = "198.18.0.1:11625,198.18.0.2:11625,others.example:11625";
+    await crowded({ environment: { STATIC_PEERS } });
+    scene.probe.names.set("others.example", ["198.18.0.3", "198.18.0.4", "198.18.0.5"]);
+    scene.publish().run();
+    await scene.clock.advance(30_000);
+    assert.deepEqual(dropped(), []);
+  });
+
+  it("drops nothing while the quorum set can't be read", async () => {
+    await crowded({ wrap: () => ({ quorumSet: async () => coreFailure("unreadable", "no set") }) });
+    scene.publish().run();
+    await scene.clock.advance(minute);
+    assert.deepEqual([dropped(), why("v2")], [[], ["slots-full", "no-quorum-set"]]);
+  });
+
+  it("drops nothing if Core does not show who refuses", async () => {
+    await crowded({ wrap: () => ({ refusedOutbound: async () => coreFailure("unreadable", "no meter") }) });
+    scene.publish().run();
+    await scene.clock.advance(5 * minute);
+    assert.deepEqual([dropped(), why("v2")], [[], ["unknown", undefined]]);
+  });
+
+  const futile: readonly (readonly [string, Crowding, string])[] = [
+    ["the other side's inbound slots are full", { siblings: { inboundSlots: 0 } }, "remote-full"],
+    [
+      "Core has PREFERRED_PEERS_ONLY",
+      { coreOf: (all) => ({ preferredPeers: all.slice(0, 3), preferredOnly: true }) },
+      "preferred-only",
+    ],
+    [
+      "the dropped peers are preferred and return",
+      { coreOf: (all) => ({ preferredPeers: all }) },
+      "slots-full",
+    ],
+  ];
+  for (const [when, options, reason] of futile)
+    it(`backs off after at most two drops if ${when}, and says so`, async () => {
+      await crowded(options);
+      scene.publish().run();
+      await scene.clock.advance(25 * minute);
+      assert.ok([1, 2].includes(dropped().length), dropped().join());
+      assert.deepEqual(why("v2"), [reason, "backoff"]);
+      assert.ok((peer("v2")?.refusal?.retryInSeconds ?? 0) > 0);
+      assert.ok(scene.log.about("core.drop.backoff").length > 0);
+    });
+
+  it("stops asking a Core that does not drop", async () => {
+    await crowded({ wrap: () => ({ dropPeer: async () => coreFailure("unknown-command", "404") }) });
+    scene.publish().run();
+    await scene.clock.advance(10 * minute);
+    assert.equal(scene.log.about("core.drop.failed").length, 2);
+    assert.equal(scene.status().drops?.room, 0);
+  });
+});
+
+describe("an agent whose peer returns at a new address", () => {
+  const moved = makeValidator(2, { ip: "10.0.1.2" });
+
+  async function connected(setting: string): Promise<void> {
+    scene = await new ApplierScene({ validators: 3, environment: { DROP_PEERS: setting } }).startHealthy();
+    scene.publish().run();
+    await scene.clock.advance(minute);
+  }
+
+  function replace(entry = moved, key = "v2"): void {
+    scene.join(entry, { key });
+    scene.publish([makeValidator(1), entry, makeValidator(3)]);
+  }
+
+  for (const entry of [moved, { ...moved, name: "v2-other", pod: "v2-other" }])
+    it(`drops the dead connection and connects to ${entry.pod} within 3 s`, async () => {
+      await connected("dead");
+      scene.network.vanish(scene.other(2));
+      replace(entry);
+      await scene.clock.advance(3_000);
+      assert.deepEqual(dropped(), ["10.0.0.2:11625"]);
+      assert.deepEqual([peer(entry.name)?.state, peer(entry.name)?.address], ["connected", undefined]);
+      assert.equal(scene.metrics.times("dropped dead"), 1);
+    });
+
+  it("does not call the dead connection connected with never, and connects once it has timed out", async () => {
+    await connected("never");
+    scene.network.vanish(scene.other(2));
+    replace();
+    await scene.clock.advance(40_000);
+    assert.deepEqual([peer("v2")?.state, ...why("v2")], ["stale", "stale-connection", "disabled"]);
+    await scene.clock.advance(32_000);
+    assert.deepEqual([dropped(), peer("v2")?.state], [[], "connected"]);
+  });
+
+  it("reports two live pods with one node id, and drops neither", async () => {
+    await connected("auto");
+    replace();
+    await scene.clock.advance(10 * minute);
+    assert.deepEqual([dropped(), why("v2")], [[], ["shared-id", undefined]]);
+    const pods = ["validators/v2-0", "validators/v2-0 at 10.0.0.2:11625"];
+    assert.deepEqual(scene.status().sharedNodeIds, [{ nodeId: "v2", pods }]);
+  });
+
+  it("drops nothing if the new pod has another node id", async () => {
+    await connected("auto");
+    scene.network.vanish(scene.other(2));
+    replace(moved, "another");
+    await scene.clock.advance(5_000);
+    assert.deepEqual([dropped(), peer("v2")?.state], [[], "connected"]);
+  });
+
+  it("drops a dead connection at an advertised address that stays the same", async () => {
+    scene = new ApplierScene({ validators: 2, environment: { DROP_PEERS: "dead" } });
+    const advertised = makeValidator(2, { ip: "203.0.113.2" });
+    let pod = makeValidator(2).peerString;
+    const show = () => {
+      scene.picture.see([makeValidator(1), advertised], {
+        podAddresses: new Map([[advertised.peerString, pod]]),
+      });
+      scene.applier.notify();
+    };
+    scene.network.route(advertised.peerString, () => pod);
+    scene.core.start();
+    show();
+    await scene.run().clock.advance(minute);
+    scene.network.vanish(scene.other(2));
+    scene.join(moved, { key: "v2" });
+    pod = moved.peerString;
+    show();
+    await scene.clock.advance(3_000);
+    assert.deepEqual([dropped(), peer("v2")?.state], [[advertised.peerString], "connected"]);
+  });
+});
+
+describe("the agent of a returning validator", () => {
+  it("names the dead connection that the others hold, and drops nothing", async () => {
+    scene = await new ApplierScene({ validators: 2, environment: { DROP_PEERS: "auto" } }).startHealthy();
+    scene.network.vanish(scene.core);
+    scene.network.move(scene.core, "10.0.1.1:11625");
+    scene.core.start();
+    scene.publish().run();
+    await scene.clock.advance(30_000);
+    assert.deepEqual([dropped(), why("v2")], [[], ["remote-stale", undefined]]);
+    assert.doesNotMatch(peer("v2")?.detail ?? "", /slot|clock|ban/);
+  });
+});
