@@ -10,15 +10,19 @@ const limit = 300;
 const timesSooner = 10;
 
 interface Result {
-  /** Seconds from the start of the new pod until it is connected to both others. */
+  /** Seconds from the start of the new pod until it is connected to all others. */
   readonly time: number;
   readonly drops: readonly number[];
 }
 
-/** Each run loses another validator, so dead sockets of both directions occur. Its pod returns at once. */
+/**
+ * Each run loses another validator, so dead sockets of both directions occur. Its pod returns at once. A dead socket
+ * times out only once Core has stopped writing to it (Peer::recurrentTimerExpired, v27.1.0). Five validators send enough
+ * to get there in about a minute; three would take twice as long, which would flatter the agents.
+ */
 async function play(world: World, agents: Fleet["agents"]): Promise<Result> {
   await world.populate({
-    count: 3,
+    count: 5,
     agents,
     configure: (siblings) => ({ knownPeers: agents ? [] : siblings.map(atClusterIp) }),
   });
@@ -26,7 +30,7 @@ async function play(world: World, agents: Fleet["agents"]): Promise<Result> {
     validator.start();
     await world.pass(0.5);
   }
-  if ((await timeToConnect(world, limit)) === Infinity) throw new Error("the three never connected");
+  if ((await timeToConnect(world, limit)) === Infinity) throw new Error("the five never connected");
   await world.pass(20);
   await nextLedger(world);
   const lost = world.validators[world.run % world.validators.length];
@@ -49,7 +53,7 @@ export const lostNode: Comparison = {
     const held = inEachRun(agents, alone, (ours, theirs) => ours * timesSooner <= Math.min(theirs, limit));
     return [
       {
-        measured: "connected to both others",
+        measured: "connected to all four others",
         agents: inSeconds(agents, limit),
         alone: inSeconds(alone, limit),
         bound: { text: `${timesSooner} times sooner`, held },

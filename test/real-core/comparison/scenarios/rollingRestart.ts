@@ -55,21 +55,25 @@ async function play(world: World, known?: (sibling: StableAddresses) => string):
 
 type Runs = readonly (readonly Restart[])[];
 
-const slowest = (runs: Runs): readonly number[] =>
-  runs.map((run) => Math.max(...run.map(({ time }) => time)));
+/** The time of each run at this rank, from 0 for the fastest of its five restarts. */
+function ranked(runs: Runs, rank: number): readonly number[] {
+  return runs.map((run) => run.map(({ time }) => time).toSorted((a, b) => a - b)[rank] ?? Infinity);
+}
 
 const missed = (runs: Runs): readonly number[] =>
   runs.map((run) => run.reduce((sum, each) => sum + each.missed, 0));
 
 function compare(against: string, agents: Runs, alone: Runs): readonly Row[] {
   const noMore = (ours: number, theirs: number): boolean => ours <= theirs;
+  const time = (which: string, rank: number): Row => ({
+    measured: `all four peers, ${which} of five, against ${against}`,
+    agents: inSeconds(ranked(agents, rank), limit),
+    alone: inSeconds(ranked(alone, rank), limit),
+    bound: { text: "no later", held: inEachRun(ranked(agents, rank), ranked(alone, rank), noMore) },
+  });
   return [
-    {
-      measured: `slowest of five to have all peers, against ${against}`,
-      agents: inSeconds(slowest(agents), limit),
-      alone: inSeconds(slowest(alone), limit),
-      bound: { text: "no later", held: inEachRun(slowest(agents), slowest(alone), noMore) },
-    },
+    time("median", 2),
+    time("slowest", 4),
     {
       measured: `ledgers missed by all five, against ${against}`,
       agents: missed(agents).join(", "),
