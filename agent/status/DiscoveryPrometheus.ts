@@ -48,21 +48,21 @@ export class NetworkLabels {
 export class DiscoveryPrometheus extends MetricSet implements DiscoveryMetrics {
   readonly #peers = this.gauge(
     "stellar_peer_agent_picture_peers",
-    "Validators in the agent's own picture, by network. Small networks beyond the limit count as other.",
+    "Validators that the agent sees in the API, by network. Small networks beyond the limit count as other.",
     "network",
   );
   readonly #omissions = this.gauge(
     "stellar_peer_agent_picture_omissions",
-    "Validators that the picture leaves out, by reason.",
+    "Validators that the agent leaves out of the list, by reason.",
     "reason",
   );
   readonly #age = this.gauge(
     "stellar_peer_agent_picture_age_seconds",
-    "Time since the picture last matched the API, updated every 10 s.",
+    "Time since the agent last confirmed its validators with the API, updated every 10 s.",
   );
   readonly #changes = this.counter(
     "stellar_peer_agent_picture_changes_total",
-    "Changes of the picture's peers, including the first picture.",
+    "Changes of the validators that the agent sees in the API, including the first reading.",
   );
   readonly #failing = this.gauge(
     "stellar_peer_agent_discovery_failing",
