@@ -2,6 +2,7 @@ import { hash } from "node:crypto";
 import type { Peer } from "../lib/contract/Peer.ts";
 import type { AgentSettings } from "./agentSettings.ts";
 import { isOwnEntry, ownIdentityOf } from "./apply/ownNetwork.ts";
+import { Memo } from "./discover/plan/Memo.ts";
 import type { Picture } from "./Picture.ts";
 
 /** Number of candidates in larger fleets: enough that most of them can fail at once. */
@@ -19,6 +20,9 @@ function hashOf(pod: string): string {
   return hash("sha256", pod);
 }
 
+/** A new picture keeps the objects of unchanged peers, so only the changed ones are hashed again. */
+const hashes = new Memo<string>();
+
 /**
  * Whether this agent should be a candidate. In a fleet of up to seven pods, every agent is one, listed or not. In a
  * larger fleet, it is the seven pods whose `NAMESPACE/POD` have the lowest SHA-256, so that agents with the same
@@ -32,11 +36,12 @@ export function standsForElection(own: OwnPod, peers: readonly Peer[] | undefine
   const ownHash = hashOf(ownKey);
   const [pods, lower] = [new Set<string>(), new Set<string>()];
   const isListed = peers.some(({ namespace, pod }) => pod === own.pod && namespace === own.namespace);
-  for (const { namespace, pod } of peers) {
+  for (const peer of peers) {
+    const { namespace, pod } = peer;
     if (pod === undefined) continue;
     const key = `${namespace}/${pod}`;
     pods.add(key);
-    if (hashOf(key) < ownHash) lower.add(key);
+    if (hashes.get(peer, [], () => hashOf(key)) < ownHash) lower.add(key);
     // Most agents of a large fleet can tell after a few pods.
     if (pods.size > electorate && (!isListed || lower.size >= electorate)) return false;
   }
