@@ -156,16 +156,18 @@ const map =
         )
       : { path: "", value, expected: "a map" };
 
-const object =
-  (fields: Fields): Check =>
-  (value) =>
-    isRecord(value)
-      ? firstMismatch(
-          Object.entries(fields),
-          ([name, check]) => check(Object.hasOwn(value, name) ? value[name] : undefined),
-          ([name]) => `.${name}`,
-        )
-      : { path: "", value, expected: "a map" };
+function object(fields: Fields): Check {
+  const checks = Object.entries(fields).map(([name, check]) => ({ name, check }));
+  // A plain loop, because this runs for each variable and port of each pod.
+  return (value) => {
+    if (!isRecord(value)) return { path: "", value, expected: "a map" };
+    for (const { name, check } of checks) {
+      const found = check(Object.hasOwn(value, name) ? value[name] : undefined);
+      if (found) return { ...found, path: `.${name}${found.path}` };
+    }
+    return undefined;
+  };
+}
 
 const texts = absentOr(map(absentOr(text)));
 
