@@ -122,7 +122,7 @@ async function run({
   for (const [name, failure] of failures) console.error(`error: ${name} failed: ${failure}`);
   if (failures.size > 0)
     console.error(`To repeat what failed: npm run bench -- ${[...failures.keys()].join(" ")}`);
-  for (const { path, content } of await generateReport({ ...saved, ...measured }))
+  for (const { path, content } of await generateReport(await readResults(place(resultsPath))))
     await writeFile(place(path), content);
   return failures.size > 0 ? 1 : 0;
 }
