@@ -47,7 +47,7 @@ spec:
         - name: core
           image: stellar/stellar-core:30.0.0-3642.0e49751aa.noble
 ---
-# Catching up once needs no peers that last. Its pods are not injected (pod-disabled).
+# Catching up takes no peers. With the validator label, the others would dial it in vain. Its pods are not injected (pod-disabled).
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -57,7 +57,6 @@ spec:
   template:
     metadata:
       labels:
-        stellar.org/node-type: Validator
         peer-discovery.stellar.org/injection: disabled
     spec:
       restartPolicy: OnFailure

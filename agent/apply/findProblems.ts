@@ -1,3 +1,4 @@
+import { isHelperName } from "../../lib/contract/operatorHelpers.ts";
 import { type AnyPeer, podsOfNode } from "../../lib/contract/Peer.ts";
 import type {
   NoPeers,
@@ -65,7 +66,7 @@ function findOmission(
   const isValidator = settings.candidate === "true";
   if (own?.reason === "terminating" || (own?.reason === "not-a-validator" && !isValidator)) return undefined;
   if (own) return { reason: own.reason, detail: own.detail };
-  if (!isValidator) return undefined;
+  if (!isValidator || isHelperName(settings.pod.name)) return undefined;
   const nearby = omittedNearby(omissions, settings);
   const detail = "no EndpointSlice or StellarNode that this agent reads shows its pod";
   return { reason: "unseen", detail: nearby === undefined ? detail : `${detail}; ${nearby}` };

@@ -1,9 +1,11 @@
 import { annotations, labels } from "../../lib/contract/names.ts";
+import { isSnapshotName } from "../../lib/contract/operatorHelpers.ts";
 import { maxLedgerAge } from "../../lib/contract/status/AgentStatus.ts";
 import { countQuorumSet, isAtRisk } from "../../lib/contract/status/Quorum.ts";
 import { agentVariables } from "../../lib/contract/settings/agentVariables.ts";
 import { objectKey } from "../../lib/kube/KubeObject.ts";
 import { changedSettings } from "../../webhook/inject/changedSettings.ts";
+import { isOperatorsHelper } from "../../webhook/survey/unlistedPods.ts";
 import { seenItems } from "../cluster/observe.ts";
 import { type Finding, notVisible } from "../Finding.ts";
 import { formerAgentFindings } from "./formerAgents.ts";
@@ -198,7 +200,14 @@ export function agentFindings(
       .filter((pod) => agentVariable(pod, agentVariables.reload.variable) === "off")
       .map(objectKey),
   );
-  const asked = statuses.filter(({ pod }) => observation.agents.get(pod)?.state !== "forbidden");
+  const withoutCore = new Set(
+    seenItems(observation.pods)
+      .filter((pod) => isOperatorsHelper(pod) && isSnapshotName(pod.metadata.name ?? ""))
+      .map(objectKey),
+  );
+  const asked = statuses.filter(
+    ({ pod }) => observation.agents.get(pod)?.state !== "forbidden" && !withoutCore.has(pod),
+  );
   return [
     ...forbiddenFindings(observation),
     ...mismatchFindings(observation),

@@ -18,12 +18,13 @@ function imageName(image = ""): string {
 
 /**
  * Why a pod seems to run a validator's Core, by its image or its ports; undefined if it does not, or if a label says
- * what it is. Pods that run to completion, such as a catchup Job's, are no validators.
+ * what it is. Pods that run to completion, such as a catchup Job's, count only if they have a misspelled type.
  */
 export function looksLikeCore(pod: ClusterPod): string | undefined {
   const own = pod.metadata.labels ?? {};
   const isDeclared = labels.injection in own || otherTypes.test(own[labels.nodeType] ?? "");
-  if (isDeclared || hasEnded(pod) || (pod.spec?.restartPolicy ?? "Always") !== "Always") return undefined;
+  const stays = (pod.spec?.restartPolicy ?? "Always") === "Always";
+  if (isDeclared || hasEnded(pod) || !(stays || labels.nodeType in own)) return undefined;
   for (const { image, name, ports = [] } of pod.spec?.containers ?? []) {
     if (companion.test(imageName(image))) continue;
     if (imageName(image).includes("stellar-core")) return `container ${name} runs ${image}`;

@@ -4,6 +4,7 @@ import { networkOf } from "../../lib/contract/networks.ts";
 import { type Peer, podsOfNode } from "../../lib/contract/Peer.ts";
 import { objectKey } from "../../lib/kube/KubeObject.ts";
 import { isValidator } from "../../webhook/inject/Pod.ts";
+import { isOperatorsHelper } from "../../webhook/survey/unlistedPods.ts";
 import { seenItems } from "../cluster/observe.ts";
 import type { Finding } from "../Finding.ts";
 import type { StatusObservation } from "./observeStatus.ts";
@@ -30,7 +31,8 @@ function validatorsByNetwork(
     const key = [cluster, namespace, own].filter(Boolean).join("/");
     networks.set(key, networkPassphrase === undefined ? network : networkOf(networkPassphrase));
   }
-  for (const key of seenItems(pods).filter(isValidator).map(objectKey)) {
+  const validators = seenItems(pods).filter((pod) => isValidator(pod) && !isOperatorsHelper(pod));
+  for (const key of validators.map(objectKey)) {
     const network = reports.get(key)?.coreNetwork;
     if (network !== undefined) networks.set(key, network);
   }

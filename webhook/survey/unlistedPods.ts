@@ -1,4 +1,5 @@
 import { labels } from "../../lib/contract/names.ts";
+import { isHelperName } from "../../lib/contract/operatorHelpers.ts";
 import { type Peer, podsOfNode } from "../../lib/contract/Peer.ts";
 import type { ClusterPod } from "../../lib/kube/KubeObject.ts";
 import { hasEnded, isValidator } from "../inject/Pod.ts";
@@ -13,14 +14,9 @@ function keysOf({ cluster, ip, name, namespace, pod }: Peer): readonly string[] 
   return [...own, ...podsOfNode(name)].map((key) => `${namespace}/${key}`);
 }
 
-/**
- * The names of a StellarNode's read replicas and snapshot Jobs, which have its labels and no entry of their own
- * (Stellar-K8s 7397825, read_pool.rs and oci_snapshot.rs).
- */
-const helperSuffix = /-(?:read-\d+|snap-pu(?:sh|ll)-.+)$/;
-
-function isOperatorsHelper({ metadata }: ClusterPod): boolean {
-  return metadata.labels?.[labels.managedBy] === "stellar-operator" && helperSuffix.test(metadata.name ?? "");
+/** A StellarNode's read replicas and snapshot Jobs have its labels and no entry of their own. */
+export function isOperatorsHelper({ metadata }: ClusterPod): boolean {
+  return metadata.labels?.[labels.managedBy] === "stellar-operator" && isHelperName(metadata.name ?? "");
 }
 
 /** Tells whether the list has an entry for a pod. */

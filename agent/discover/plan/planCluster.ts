@@ -1,3 +1,4 @@
+import { isHelperOf } from "../../../lib/contract/operatorHelpers.ts";
 import { compareText, isNamed, podsOfNode } from "../../../lib/contract/Peer.ts";
 import type { ObservedNetwork } from "../read/observedNetwork.ts";
 import type { ObservedSlice } from "../read/readEndpointSlice.ts";
@@ -154,15 +155,14 @@ function planNodes(place: Namespace, services: readonly ServiceEntry[]): Gathere
   );
 }
 
-/**
- * What follows a StellarNode's name in the names of its pods. Its read replicas and the Jobs for its snapshots bear the
- * validator's labels, too (Stellar-K8s 7397825, read_pool.rs and oci_snapshot.rs).
- */
-const podSuffixes = [/-0$/, /-green-0$/, /-read-\d+$/, /-snap-pu(?:sh|ll)-.+$/];
+/** What follows a StellarNode's name in the names of its validator's pods. */
+const podSuffixes = [/-0$/, /-green-0$/];
 
 function isPodOf(nodes: ReadonlySet<string>, pod: string): boolean {
+  if (nodes.size === 0) return false;
   return (
-    nodes.size > 0 && podSuffixes.some((suffix) => suffix.test(pod) && nodes.has(pod.replace(suffix, "")))
+    podSuffixes.some((suffix) => suffix.test(pod) && nodes.has(pod.replace(suffix, ""))) ||
+    isHelperOf(nodes, pod)
   );
 }
 

@@ -32,7 +32,7 @@ export interface Site {
   readonly api: KubeApi;
   readonly webhookApi: KubeApi;
   readonly agentApi: (pod: ClusterPod) => Promise<KubeApi>;
-  readonly setStatus: (pod: ClusterPod, status: object) => Promise<unknown>;
+  readonly setStatus: (object: KubeObject, status: object) => Promise<unknown>;
   /** The webhook's environment and version. */
   readonly environment: Readonly<Record<string, string | undefined>>;
   readonly version: string;
@@ -75,6 +75,9 @@ export class RunningSetup {
     for (const object of objects)
       if (["Namespace", "ServiceAccount", "Service", "StellarNode"].includes(object.kind))
         await api.create(object, this.#call);
+    // A cloud's controller gives a load balancer its address.
+    for (const service of objects as readonly (KubeObject & { readonly status?: object })[])
+      if (service.kind === "Service" && service.status) await this.#site.setStatus(service, service.status);
     for (const pod of objects.flatMap(podsOf)) {
       const facts = cores.get(objectKey(pod));
       await this.#createPod(pod, namespaces.get(pod.metadata.namespace) ?? {}, facts);
@@ -226,8 +229,12 @@ export class RunningSetup {
     await setStatus(created, status);
     this.#pods.push({ ...created, status });
     if (!facts) return;
-    const { httpPort, peerPort, passphrase, ...more } = facts;
-    const core = this.#core(objectKey(pod), `${ip}:${peerPort}`, passphrase, more);
+    const { httpPort, peerPort, passphrase, front, ...more } = facts;
+    const address = `${ip}:${peerPort}`;
+    const core = this.#core(objectKey(pod), front ?? address, passphrase, {
+      ...(front && { callsFrom: address }),
+      ...more,
+    });
     const outside = this.#core(`outside-${host}`, `198.51.100.${host}:11625`, passphrase);
     this.#cores.set(objectKey(pod), core);
     this.#httpPorts.set(core, httpPort);

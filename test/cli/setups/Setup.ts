@@ -14,6 +14,8 @@ export interface CoreFacts {
   readonly key?: string;
   /** The address at which the Cores that it dials see it. */
   readonly callsFrom?: string;
+  /** The `ip:port` of its load balancer. Others reach it only there. */
+  readonly front?: string;
 }
 
 /** What a user applies, and the Cores that then run. */
@@ -71,4 +73,12 @@ export function setupOf(objects: readonly KubeObject[]): Setup {
     podsOf(object).map((pod) => [objectKey(pod), factsOf(object, pod, objects)] as const),
   );
   return { objects, cores: new Map(cores) };
+}
+
+/** The setup with other facts about its Cores. */
+export function withCores(setup: Setup, more: (pod: string) => Partial<CoreFacts>): Setup {
+  return {
+    ...setup,
+    cores: new Map([...setup.cores].map(([pod, facts]) => [pod, { ...facts, ...more(pod) }])),
+  };
 }

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { readdirSync } from "node:fs";
 import { before, describe, it } from "node:test";
-import { parseAllDocuments } from "yaml";
+import { parse, parseAllDocuments } from "yaml";
 import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
 import { mistakesIn, wrongSettingsOf } from "./mistakes.ts";
 import { type Outcome, runInMemory } from "./runInMemory.ts";
-import { podsOf, readManifests, setupOf } from "./Setup.ts";
+import { type CoreFacts, podsOf, readManifests, setupOf, withCores } from "./Setup.ts";
 
 /** A validator of testnet that is set up correctly, so that an example with one Core has a peer to lose. */
 const partner = parseAllDocuments(`
@@ -17,13 +17,35 @@ metadata: { name: partner, namespace: partner, labels: { stellar.org/node-type: 
 spec: { containers: [{ name: core, image: stellar/stellar-core }] }
 `).map((document) => document.toJS() as KubeObject);
 
-/** Objects that an example shows because they don't work, or that run no lasting Core. */
-function isWorking({ kind, metadata }: KubeObject): boolean {
-  return kind !== "Job" && metadata.name !== "mistaken";
+/** What external-addresses.yaml leaves to its reader: beta's load balancer, and where both addresses lead. */
+const balancer = parse(`
+apiVersion: v1
+kind: Service
+metadata: { name: beta-external, namespace: external-addresses }
+spec:
+  type: LoadBalancer
+  selector: { app.kubernetes.io/instance: beta }
+  ports: [{ name: peer, port: 31625, targetPort: 11625 }]
+status: { loadBalancer: { ingress: [{ ip: 203.0.113.11 }] } }
+`) as KubeObject;
+
+const fronts: Readonly<Record<string, Partial<CoreFacts>>> = {
+  "external-addresses/alpha-0": { front: "203.0.113.10:21625" },
+  "external-addresses/beta-0": { front: "203.0.113.11:31625" },
+};
+
+/** An example shows this object because it does not work. */
+function isWorking({ metadata }: KubeObject): boolean {
+  return metadata.name !== "mistaken";
 }
 
-/** The first needs load balancers, which the model network lacks. The second repeats a validator of the trial. */
-const left = new Set(["external-addresses.yaml", "trial-fourth-validator.yaml"]);
+/** Without its label, a Job looks like any that runs Core for a moment, as for a catchup. `check` reports none of those. */
+function unlabeledJob(title: string): string | undefined {
+  return /^Job (\S+): .*node-type is removed$/.exec(title)?.[1];
+}
+
+/** It repeats a validator of the trial. */
+const left = new Set(["trial-fourth-validator.yaml"]);
 
 const [stellar] = readManifests("examples/namespace.yaml");
 
@@ -40,8 +62,9 @@ for (const file of readdirSync(new URL("../../../examples", import.meta.url))) {
   const objects = [
     ...missing.map((name) => ({ ...stellar, metadata: { ...stellar?.metadata, name } }) as KubeObject),
     ...own,
+    ...(namespaces.has(balancer.metadata.namespace) ? [balancer] : []),
   ];
-  const working = setupOf([...partner, ...objects]);
+  const working = withCores(setupOf([...partner, ...objects]), (pod) => fronts[pod] ?? {});
 
   describe(`examples/${file}`, () => {
     let expected: Outcome;
@@ -56,7 +79,10 @@ for (const file of readdirSync(new URL("../../../examples", import.meta.url))) {
     for (const { title, setup, cause } of [...mistakesIn(working, objects), ...wrongSettingsOf(working)])
       it(`still connects, or check names the cause, if ${title}`, async () => {
         const { connections, said, status } = await runInMemory(setup);
-        const lost = expected.connections.filter((pair) => !connections.includes(pair));
+        const job = unlabeledJob(title);
+        const lost = expected.connections.filter(
+          (pair) => !connections.includes(pair) && !(job && pair.includes(`/${job}-`)),
+        );
         if (lost.length === 0) return;
         assert.equal(status.verdict, "wrong", `check is silent about ${lost.join(", ")}`);
         assert.match(said, cause);

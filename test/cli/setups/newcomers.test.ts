@@ -4,17 +4,10 @@ import { renderStatus } from "../../../cli/status/renderStatus.ts";
 import { ApiError } from "../../../lib/kube/ApiError.ts";
 import { type ApiCall, InterceptedApi, type MakeCall } from "../../lab/InterceptedApi.ts";
 import { runInMemory } from "./runInMemory.ts";
-import { type CoreFacts, readManifests, type Setup, setupOf } from "./Setup.ts";
+import { readManifests, type Setup, setupOf, withCores } from "./Setup.ts";
 
 function read(name: string): Setup {
   return setupOf(readManifests(`test/agent/discover/setups/${name}.yaml`));
-}
-
-function withCores(setup: Setup, more: (pod: string) => Partial<CoreFacts>): Setup {
-  return {
-    ...setup,
-    cores: new Map([...setup.cores].map(([pod, facts]) => [pod, { ...facts, ...more(pod) }])),
-  };
 }
 
 describe("a setup that once failed in silence", () => {
