@@ -27,6 +27,7 @@ export const findingCodes = {
   "policy-was-inactive": "the injection policy was not in effect when it was created",
   "injection-ended": "it has an agent, but would not get one if recreated",
   "agent-outdated": "new pods get a different agent version, image or settings",
+  "drop-peers-unset": "a pod of an earlier release drops no peer until it restarts",
   "agent-blocked": "an agent of an earlier release ignores listed peers",
   "pod-ipv6-only": "it has no IPv4 address, so it can't be listed",
   "agent-not-running": "its agent is not running",

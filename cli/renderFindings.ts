@@ -47,6 +47,7 @@ const sections: Readonly<Record<string, readonly FindingCode[]>> = {
 export function pageOf(code: FindingCode): string {
   if (code in skipReasons) return "reference.md#why-a-pod-gets-no-agent";
   if (code === "agent-outdated" || code === "agent-blocked") return "upgrade.md";
+  if (code === "drop-peers-unset") return "upgrade.md#pods-that-lack-drop_peers";
   const [section = "a-pod-has-no-agent"] =
     Object.entries(sections).find(([, codes]) => codes.includes(code)) ?? [];
   return `troubleshooting.md#${section}`;

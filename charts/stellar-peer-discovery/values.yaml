@@ -183,6 +183,9 @@ agent:
   # How many peers an agent asks its Core to connect to, from 1 to 1000. Keep it at or below Core's
   # TARGET_PEER_CONNECTIONS. In a network of more than 41 validators, an agent asks for at most 12.
   maxDialedPeers: 8
+  # When the agent may drop a peer of its Core: never, dead (only a connection to an address that a validator has left)
+  # or auto (also one outbound peer, to make room for a validator of yours). The annotation drop-peers overrides it.
+  dropPeers: auto
   # The agent's log level: trace, debug, info, warn, error, fatal or silent.
   logLevel: info
 

@@ -1,6 +1,7 @@
 import { labels } from "../../lib/contract/names.ts";
 import { type ClusterPod, objectKey } from "../../lib/kube/KubeObject.ts";
 import { matchesSelector } from "../../lib/kube/matchesSelector.ts";
+import { missingDropPeers } from "../../webhook/inject/changedSettings.ts";
 import { planInjection } from "../../webhook/inject/planInjection.ts";
 import { hasEnded } from "../../webhook/inject/Pod.ts";
 import { withoutUsage } from "../../webhook/inject/resources/findObstacles.ts";
@@ -91,7 +92,13 @@ function planPod(candidate: Candidate, options: PlanOptions): Step | undefined {
     return intended.has(noAgent.reason) ? undefined : { ...base, action: "skip", reason };
   }
   if (noAgent && intended.has(noAgent.reason)) return undefined;
-  const decision = decideUpgrade(pod, deployedSettings(installation));
+  const settings = deployedSettings(installation);
+  const decision = decideUpgrade(pod, settings);
+  // Only a restart adds a variable. Where none is asked for or possible, the image is still upgraded in place.
+  if (decision.action !== "restart" && !isInTemplate && !noAgent && missingDropPeers(pod, settings)) {
+    const step = restart("its pod lacks DROP_PEERS, so its agent drops no peer");
+    if (step.action === "restart" || decision.action === "none") return step;
+  }
   if (decision.action === "none") return undefined;
   if (isInTemplate) {
     const reason = `its agent is outdated, but is part of the pod's template: run "inject" on the manifest again`;

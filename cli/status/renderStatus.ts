@@ -131,7 +131,11 @@ const mostTroubled = 10;
 /** Renders a status as text, problems first. */
 export function renderStatus(status: Status, { wide = false, problems = false }: StatusView = {}): string {
   const { findings, verdict, unknown } = status;
-  const troubled = new Set(findings.filter(({ code }) => code !== "agent-outdated").map(({ pod }) => pod));
+  const troubled = new Set(
+    findings
+      .filter(({ code }) => code !== "agent-outdated" && code !== "drop-peers-unset")
+      .map(({ pod }) => pod),
+  );
   const agents = status.agents.filter(({ pod }) => !problems || troubled.has(pod));
   const namespaces = status.namespaces.filter((namespace) => !problems || !isWell(namespace));
   const none = problems

@@ -2,7 +2,9 @@
 import { labels } from "../../lib/contract/names.ts";
 import { type ClusterPod, objectKey } from "../../lib/kube/KubeObject.ts";
 import { matchesSelector } from "../../lib/kube/matchesSelector.ts";
+import { missingDropPeers } from "../../webhook/inject/changedSettings.ts";
 import { describeOutdatedAgent } from "../../webhook/inject/describeOutdatedAgent.ts";
+import type { InjectionSettings } from "../../webhook/inject/injectionSettings.ts";
 import { planInjection } from "../../webhook/inject/planInjection.ts";
 import { hasEnded, wantsAgent } from "../../webhook/inject/Pod.ts";
 import { chooseInstallation, deployedSettings, type Installation } from "../cluster/Installation.ts";
@@ -48,6 +50,24 @@ function bareFinding(pod: ClusterPod, release: Installation | undefined): Findin
   };
 }
 
+/** Only notes: such a pod works as it did before the upgrade. */
+function outdatedFindings(pod: ClusterPod, settings: InjectionSettings): readonly Finding[] {
+  const key = objectKey(pod);
+  const findings: Finding[] = [];
+  const note = (code: Finding["code"], detail: string, action: string): void =>
+    void findings.push({ severity: "note", code, detail: `${key}: ${detail}`, pod: key, action });
+  const outdated = describeOutdatedAgent(pod, settings);
+  if (outdated !== undefined) note("agent-outdated", `it ${outdated}`, upgradeAdvice(pod.metadata.namespace));
+  const wanted = missingDropPeers(pod, settings);
+  if (wanted)
+    note(
+      "drop-peers-unset",
+      `it lacks DROP_PEERS, which an upgrade in place can't add; new pods get ${wanted}`,
+      `wait for its next restart, or ${restartAdvice(pod)}`,
+    );
+  return findings;
+}
+
 /** Names each such pod. The namespaces `others` belong to another release, whose version may differ. */
 export function restartFindings(
   observation: StatusObservation,
@@ -61,11 +81,6 @@ export function restartFindings(
       const release = chooseInstallation(installations, own);
       return own[labels.injection] === "enabled" && isBare(pod, release) ? [bareFinding(pod, release)] : [];
     }
-    const outdated =
-      hasEnded(pod) || others.has(namespace) ? undefined : describeOutdatedAgent(pod, settings);
-    if (outdated === undefined) return [];
-    const key = objectKey(pod);
-    const action = upgradeAdvice(namespace);
-    return [{ severity: "note", code: "agent-outdated", detail: `${key}: it ${outdated}`, pod: key, action }];
+    return hasEnded(pod) || others.has(namespace) ? [] : outdatedFindings(pod, settings);
   });
 }

@@ -63,6 +63,7 @@ export const annotations = {
   corePeerPort: "peer-discovery.stellar.org/core-peer-port",
   reload: "peer-discovery.stellar.org/reload",
   reloadPath: "peer-discovery.stellar.org/reload-path",
+  dropPeers: "peer-discovery.stellar.org/drop-peers",
   logLevel: "peer-discovery.stellar.org/log-level",
   candidate: "peer-discovery.stellar.org/candidate",
   healthPort: "peer-discovery.stellar.org/health-port",

@@ -40,6 +40,7 @@ export function agentValues(
     RELOAD: options.reload,
     RELOAD_PATH: options.reloadPath,
     MAX_DIALED_PEERS: String(settings.maxDialedPeers),
+    DROP_PEERS: options.dropPeers,
     HEALTH_ADDRESS: `[::]:${options.healthPort}`,
     LOG_LEVEL: options.logLevel,
   };

@@ -9,7 +9,14 @@ import { describeSlip, saneAmounts, slipConsequence } from "./resources/saneAmou
 /** One pod's agent: the settings, overridden by the pod's annotations. */
 export interface AgentOptions extends Pick<
   InjectionSettings,
-  "image" | "coreHttpPort" | "corePeerPort" | "healthPort" | "reload" | "reloadPath" | "logLevel"
+  | "image"
+  | "coreHttpPort"
+  | "corePeerPort"
+  | "healthPort"
+  | "reload"
+  | "reloadPath"
+  | "dropPeers"
+  | "logLevel"
 > {
   /** Whether this agent may lead; by default `true` for a validator and `auto` for others. */
   readonly candidate: "true" | "false" | undefined;
@@ -37,6 +44,7 @@ const agentNames: readonly string[] = [
   names.corePeerPort,
   names.reload,
   names.reloadPath,
+  names.dropPeers,
   names.logLevel,
   names.candidate,
   names.healthPort,
@@ -127,6 +135,7 @@ export function readAgentOptions(pod: PodWithPorts, settings: InjectionSettings)
     healthPort: read(names.healthPort, variables.healthPort.kind) ?? settings.healthPort,
     reload: read(names.reload, variables.reload.kind) ?? settings.reload,
     reloadPath: read(names.reloadPath, variables.reloadPath.kind) ?? settings.reloadPath,
+    dropPeers: read(names.dropPeers, variables.dropPeers.kind) ?? settings.dropPeers,
     logLevel: read(names.logLevel, variables.logLevel.kind) ?? settings.logLevel,
     candidate: read(names.candidate, candidateKind),
     resources: {

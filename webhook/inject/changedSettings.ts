@@ -29,7 +29,7 @@ export const unknown = "unknown";
 
 const { pod: _identity, ...agentSettings } = agentVariables;
 
-const { health, staticPeers, staticPeersFromChart } = agentSettings;
+const { dropPeers, health, staticPeers, staticPeersFromChart } = agentSettings;
 
 const known = settingsByVariable(agentSettings);
 
@@ -79,6 +79,25 @@ function keepsRemovedPeer(
   return addresses(env.get(staticPeers.variable)).some((address) => !wanted.has(address));
 }
 
+/** The command line may look at a webhook before 0.3.0, which writes no DROP_PEERS. */
+function writesDropPeers({ version }: InjectionSettings): boolean {
+  return !/^v?0\.[0-2]\./.test(version);
+}
+
+/**
+ * The DROP_PEERS that a restart would give a pod that has none, and so never drops a peer. Undefined if that would
+ * change nothing. It is no `ChangedSetting`: the pod works as it always did, and its agent can be upgraded in place.
+ */
+export function missingDropPeers(pod: AgentPod, settings: InjectionSettings): "dead" | "auto" | undefined {
+  const env = findAgent(pod)?.env ?? [];
+  if (env.length === 0 || env.some(({ name }) => name === dropPeers.variable)) return undefined;
+  if (settings.image === unknown || !writesDropPeers(settings)) return undefined;
+  const { options, problems } = readAgentOptions(pod, settings);
+  return problems.length > 0 || options.reload === "off" || options.dropPeers === "never"
+    ? undefined
+    : options.dropPeers;
+}
+
 /**
  * The settings of a pod's agent that only a restart would change. These don't count: a variable that the pod lacks,
  * because an older webhook did not write it yet; static peers, if the agent follows the chart's ConfigMap; resources and
@@ -94,6 +113,7 @@ export function changedSettings(pod: AgentPod, settings: InjectionSettings): rea
     ...agent.env.map(({ name = "", value }) => [name, value?.replaceAll("$$", "$")] as const),
   ]);
   if (!keepsStaticPeers(pod) && !keepsRemovedPeer(present, settings)) present.delete(staticPeers.variable);
+  if (!writesDropPeers(settings)) present.delete(dropPeers.variable);
   const values = { [staticPeers.variable]: "", ...agentValues(pod, options, settings) };
   const changed = Object.entries(values).flatMap(([variable, wanted]) => {
     const has = present.get(variable);

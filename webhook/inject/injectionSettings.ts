@@ -91,6 +91,8 @@ export const injectionVariables = {
   reload: forAgents(agentVariables.reload),
   reloadPath: forAgents(agentVariables.reloadPath, path),
   maxDialedPeers: forAgents(agentVariables.maxDialedPeers),
+  // The agent's own default is `never`, so that a pod of an earlier release keeps its behavior under a new image.
+  dropPeers: { ...forAgents(agentVariables.dropPeers), fallback: "auto" },
   logLevel: forAgents(agentVariables.logLevel),
   sidecarMode: setting(
     "SIDECAR_MODE",

@@ -24,7 +24,7 @@ const list = (names: readonly string[]): string => `[${names.map(quote).join(", 
 export const isSane = (value: string, { least, most }: SaneAmounts): string =>
   `!quantity(${value}).isLessThan(quantity('${least}')) && !quantity(${value}).isGreaterThan(quantity('${most}'))`;
 
-const words = list([annotations.reload, annotations.logLevel, annotations.candidate]);
+const words = list([annotations.reload, annotations.dropPeers, annotations.logLevel, annotations.candidate]);
 
 const amounts = list(amountAnnotations.map(([name]) => name));
 

@@ -56,6 +56,11 @@ export const policySettings: Readonly<Record<Name, PolicySetting>> = {
   },
   reloadPath: { key: "AGENT_RELOAD_PATH", annotation: annotations.reloadPath, valid: path },
   maxDialedPeers: { key: "AGENT_MAX_DIALED_PEERS" },
+  dropPeers: {
+    key: "AGENT_DROP_PEERS",
+    annotation: annotations.dropPeers,
+    valid: oneOf("never", "dead", "auto"),
+  },
   logLevel: {
     key: "AGENT_LOG_LEVEL",
     annotation: annotations.logLevel,

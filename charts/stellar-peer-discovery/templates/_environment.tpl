@@ -46,6 +46,7 @@
   (list "AGENT_RELOAD" $agent.reload)
   (list "AGENT_RELOAD_PATH" $agent.reloadPath)
   (list "AGENT_MAX_DIALED_PEERS" (int64 $agent.maxDialedPeers))
+  (list "AGENT_DROP_PEERS" $agent.dropPeers)
   (list "AGENT_LOG_LEVEL" $agent.logLevel)
   (list "SIDECAR_MODE" .Values.webhook.sidecarMode)
   (list "REJECT_INVALID" .Values.webhook.rejectInvalid)

@@ -6,7 +6,7 @@ import { decideUpgrade } from "../../../cli/rollout/decideUpgrade.ts";
 import { annotations, labels } from "../../../lib/contract/names.ts";
 import type { ClusterPod } from "../../../lib/kube/KubeObject.ts";
 import { ObjectFilter } from "../../../lib/kube/ObjectFilter.ts";
-import { changedSettings } from "../../../webhook/inject/changedSettings.ts";
+import { changedSettings, missingDropPeers } from "../../../webhook/inject/changedSettings.ts";
 import { describeOutdatedAgent } from "../../../webhook/inject/describeOutdatedAgent.ts";
 import { parseInjectionSettings } from "../../../webhook/inject/injectionSettings.ts";
 import { planInjection } from "../../../webhook/inject/planInjection.ts";
@@ -17,7 +17,7 @@ import { patchPod } from "./patchPod.ts";
 
 const namespace = { name: "plain", labels: { [labels.injection]: "enabled" } };
 
-function settingsOf(variables = {}, version = "0.2.0") {
+function settingsOf(variables = {}, version = "0.3.0") {
   const { settings, problems } = parseInjectionSettings(
     { AGENT_IMAGE: `agent:${version}`, ...variables },
     version,
@@ -75,7 +75,7 @@ describe("the settings of a running agent", () => {
   it("include the static peers only for an agent that keeps its variable", () => {
     assert.equal(
       describeOutdatedAgent(injected(settingsOf({}, "0.1.0")), settingsOf(upgrade)),
-      'was injected by webhook version 0.1.0, new pods get 0.2.0, and has other settings than new pods get: STATIC_PEERS, RELOAD ("auto", now "off")',
+      'was injected by webhook version 0.1.0, new pods get 0.3.0, and has other settings than new pods get: STATIC_PEERS, RELOAD ("auto", now "off")',
     );
     const old = injected(settingsOf({ AGENT_STATIC_PEERS: "a.example:11625,b.example:1" }, "0.1.0"));
     assert.deepEqual(changed(old), ["STATIC_PEERS"]);
@@ -106,6 +106,7 @@ describe("the settings of a running agent", () => {
       DISCOVERY_NAMESPACES: { AGENT_DISCOVERY_NAMESPACES: "own" },
       RELOAD_PATH: { AGENT_RELOAD_PATH: "/reload" },
       MAX_DIALED_PEERS: { AGENT_MAX_DIALED_PEERS: "3" },
+      DROP_PEERS: { AGENT_DROP_PEERS: "dead" },
       LOG_LEVEL: { AGENT_LOG_LEVEL: "debug" },
       SIDECAR_MODE: { SIDECAR_MODE: "native" },
     };
@@ -156,5 +157,32 @@ describe("the settings of a running agent", () => {
       action: "restart",
       reason: 'its agent has other settings than new pods get: RELOAD ("auto", now "off")',
     });
+  });
+});
+
+describe("a pod of an earlier release, which lacks DROP_PEERS", () => {
+  const older = (own = {}) =>
+    withVariables(injected(settingsOf({}, "0.2.0"), own), { DROP_PEERS: undefined });
+
+  it("is upgraded in place, and misses what a new pod gets", () => {
+    assert.equal(decideUpgrade(older(), settingsOf()).action, "upgrade");
+    assert.equal(missingDropPeers(older(), settingsOf()), "auto");
+    assert.equal(missingDropPeers(older({ [annotations.dropPeers]: "dead" }), settingsOf()), "dead");
+    assert.equal(missingDropPeers(injected(), settingsOf()), undefined);
+  });
+
+  it("misses nothing if a new pod would drop no peer either, or if that is unknown", () => {
+    for (const settings of [
+      settingsOf({ AGENT_DROP_PEERS: "never" }),
+      settingsOf({ AGENT_RELOAD: "off" }),
+      settingsOf({ AGENT_IMAGE: "unknown" }),
+      settingsOf({}, "0.2.0"),
+    ])
+      assert.equal(missingDropPeers(older(), settings), undefined);
+  });
+
+  it("is what a rollback returns to, so a pod that has the variable needs no restart then", () => {
+    const newer = injected(settingsOf({ AGENT_DROP_PEERS: "dead" }));
+    assert.equal(decideUpgrade(newer, settingsOf({}, "0.2.0")).action, "upgrade");
   });
 });
