@@ -84,6 +84,7 @@ agent:
   reload: auto
   reloadPath: /http-command?admin=true&command=config-reload
   maxDialedPeers: 8
+  dropPeers: auto
   logLevel: info
 fencing:
   enabled: true

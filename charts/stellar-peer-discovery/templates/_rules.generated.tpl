@@ -230,6 +230,11 @@ fields:
       reloadPath:
         pattern: ^/[A-Za-z0-9\-._~!&'()*+,;=:@%/?]*$
         allowed: a path that starts with / and may have a query
+      dropPeers:
+        words:
+          - never
+          - dead
+          - auto
       logLevel:
         words:
           - fatal

@@ -105,6 +105,7 @@ data:
   AGENT_RELOAD: "auto"
   AGENT_RELOAD_PATH: "/http-command?admin=true&command=config-reload"
   AGENT_MAX_DIALED_PEERS: "8"
+  AGENT_DROP_PEERS: "auto"
   AGENT_LOG_LEVEL: "info"
   SIDECAR_MODE: "auto"
   PEERS_NAMESPACE: "stellar-system"
@@ -618,6 +619,8 @@ spec:
               value: "/http-command?admin=true&command=config-reload"
             - name: AGENT_MAX_DIALED_PEERS
               value: "8"
+            - name: AGENT_DROP_PEERS
+              value: "auto"
             - name: AGENT_LOG_LEVEL
               value: "info"
             - name: SIDECAR_MODE
@@ -745,8 +748,8 @@ spec:
       expression: object.spec.containers + object.spec.?initContainers.orValue([])
     - name: spelled
       expression: "variables.annotations.transformMap(name, typed, name.startsWith('peer-discovery.stellar.org/'),
-        [typed.trim()].map(value, name in ['peer-discovery.stellar.org/reload', 'peer-discovery.stellar.org/log-level',
-        'peer-discovery.stellar.org/candidate'] ? value.lowerAscii() : name in
+        [typed.trim()].map(value, name in ['peer-discovery.stellar.org/reload', 'peer-discovery.stellar.org/drop-peers',
+        'peer-discovery.stellar.org/log-level', 'peer-discovery.stellar.org/candidate'] ? value.lowerAscii() : name in
         ['peer-discovery.stellar.org/agent-cpu-request', 'peer-discovery.stellar.org/agent-memory-request',
         'peer-discovery.stellar.org/agent-memory-limit'] && value.matches('[KMGTPEkmgtpe][Ii]$') ? value.substring(0,
         size(value) - 1).upperAscii() + 'i' : value)[0])"
@@ -804,6 +807,8 @@ spec:
       expression: variables.given[?'peer-discovery.stellar.org/reload-path'].orValue(params.?data[?'AGENT_RELOAD_PATH'].orValue('/http-command?admin=true&command=config-reload'))
     - name: maxDialedPeers
       expression: params.?data[?'AGENT_MAX_DIALED_PEERS'].orValue('8')
+    - name: dropPeers
+      expression: variables.given[?'peer-discovery.stellar.org/drop-peers'].orValue(params.?data[?'AGENT_DROP_PEERS'].orValue('auto'))
     - name: logLevel
       expression: variables.given[?'peer-discovery.stellar.org/log-level'].orValue(params.?data[?'AGENT_LOG_LEVEL'].orValue('info'))
     - name: sidecarMode
@@ -862,8 +867,9 @@ spec:
         value.matches('^[1-9][0-9]{0,4}$') && int(value) >= 1024 && int(value) <= 65535 : name ==
         'peer-discovery.stellar.org/reload' ? value in ['auto', 'http', 'connect', 'off'] : name ==
         'peer-discovery.stellar.org/reload-path' ? value.matches(r\"^/[A-Za-z0-9\\-._~!&'()*+,;=:@%/?]*$\") && size(value)
-        <= 1024 : name == 'peer-discovery.stellar.org/log-level' ? value in ['trace', 'debug', 'info', 'warn', 'error',
-        'fatal', 'silent'] : name == 'peer-discovery.stellar.org/candidate' ? value in ['true', 'false'] : name in
+        <= 1024 : name == 'peer-discovery.stellar.org/drop-peers' ? value in ['never', 'dead', 'auto'] : name ==
+        'peer-discovery.stellar.org/log-level' ? value in ['trace', 'debug', 'info', 'warn', 'error', 'fatal', 'silent'] :
+        name == 'peer-discovery.stellar.org/candidate' ? value in ['true', 'false'] : name in
         ['peer-discovery.stellar.org/injected-version', 'peer-discovery.stellar.org/advertise-address']))).map(name, name
         + {'peer-discovery.stellar.org/agent-image': ' must be an image reference such as
         registry.example/stellar-peer-agent:1.0.0', 'peer-discovery.stellar.org/agent-cpu-request': ' must be a positive
@@ -874,10 +880,11 @@ spec:
         'peer-discovery.stellar.org/health-port': ' must be a port from 1024 to 65535',
         'peer-discovery.stellar.org/reload': ' must be auto, http, connect or off',
         'peer-discovery.stellar.org/reload-path': ' must be a path that starts with / and may have a query',
-        'peer-discovery.stellar.org/log-level': ' must be fatal, error, warn, info, debug, trace or silent',
-        'peer-discovery.stellar.org/candidate': ' must be true or false'}[?name].orValue(' is unknown; after
-        peer-discovery.stellar.org/ there can be agent-image, agent-cpu-request, agent-memory-request, agent-memory-limit,
-        core-http-port, core-peer-port, health-port, reload, reload-path, log-level, candidate')) +
+        'peer-discovery.stellar.org/drop-peers': ' must be never, dead or auto', 'peer-discovery.stellar.org/log-level': '
+        must be fatal, error, warn, info, debug, trace or silent', 'peer-discovery.stellar.org/candidate': ' must be true
+        or false'}[?name].orValue(' is unknown; after peer-discovery.stellar.org/ there can be agent-image,
+        agent-cpu-request, agent-memory-request, agent-memory-limit, core-http-port, core-peer-port, health-port, reload,
+        reload-path, drop-peers, log-level, candidate')) +
         (variables.given[?'peer-discovery.stellar.org/core-http-port'].hasValue() && variables.coreHttpPort in
         [variables.corePeerPort, variables.healthPort] ? ['peer-discovery.stellar.org/core-http-port must differ from the
         other ports of Core and the agent'] : []) +
@@ -1078,14 +1085,14 @@ spec:
           Object.spec.containers.env{name: 'CANDIDATE', value: variables.candidate}, Object.spec.containers.env{name:
           'RELOAD', value: variables.reload}, Object.spec.containers.env{name: 'RELOAD_PATH', value:
           variables.reloadPath}, Object.spec.containers.env{name: 'MAX_DIALED_PEERS', value: variables.maxDialedPeers},
-          Object.spec.containers.env{name: 'HEALTH_ADDRESS', value: '[::]:' + variables.healthPort},
-          Object.spec.containers.env{name: 'LOG_LEVEL', value: variables.logLevel}], ?ports:
-          !object.spec.?hostNetwork.orValue(false) ? optional.of([Object.spec.containers.ports{name: 'agent-http',
-          containerPort: int(variables.healthPort), protocol: 'TCP'}]) : optional.none(), ?resources:
-          size(variables.agentRequests) + size(variables.agentLimits) > 0 ?
-          optional.of(Object.spec.containers.resources{requests: variables.agentRequests, limits: variables.agentLimits})
-          : optional.none(), ?livenessProbe: !object.spec.?hostNetwork.orValue(false) && !variables.containers.exists(c,
-          c.name in ['istio-proxy', 'consul-dataplane', 'kuma-sidecar']) ?
+          Object.spec.containers.env{name: 'DROP_PEERS', value: variables.dropPeers}, Object.spec.containers.env{name:
+          'HEALTH_ADDRESS', value: '[::]:' + variables.healthPort}, Object.spec.containers.env{name: 'LOG_LEVEL', value:
+          variables.logLevel}], ?ports: !object.spec.?hostNetwork.orValue(false) ?
+          optional.of([Object.spec.containers.ports{name: 'agent-http', containerPort: int(variables.healthPort),
+          protocol: 'TCP'}]) : optional.none(), ?resources: size(variables.agentRequests) + size(variables.agentLimits) >
+          0 ? optional.of(Object.spec.containers.resources{requests: variables.agentRequests, limits:
+          variables.agentLimits}) : optional.none(), ?livenessProbe: !object.spec.?hostNetwork.orValue(false) &&
+          !variables.containers.exists(c, c.name in ['istio-proxy', 'consul-dataplane', 'kuma-sidecar']) ?
           optional.of(Object.spec.containers.livenessProbe{httpGet: Object.spec.containers.livenessProbe.httpGet{path:
           '/healthz', port: int(variables.healthPort)}, initialDelaySeconds: 15, periodSeconds: 10, timeoutSeconds: 5,
           failureThreshold: 6}) : optional.none(), securityContext:
@@ -1588,8 +1595,8 @@ spec:
       expression: object.spec.containers + object.spec.?initContainers.orValue([])
     - name: spelled
       expression: "variables.annotations.transformMap(name, typed, name.startsWith('peer-discovery.stellar.org/'),
-        [typed.trim()].map(value, name in ['peer-discovery.stellar.org/reload', 'peer-discovery.stellar.org/log-level',
-        'peer-discovery.stellar.org/candidate'] ? value.lowerAscii() : name in
+        [typed.trim()].map(value, name in ['peer-discovery.stellar.org/reload', 'peer-discovery.stellar.org/drop-peers',
+        'peer-discovery.stellar.org/log-level', 'peer-discovery.stellar.org/candidate'] ? value.lowerAscii() : name in
         ['peer-discovery.stellar.org/agent-cpu-request', 'peer-discovery.stellar.org/agent-memory-request',
         'peer-discovery.stellar.org/agent-memory-limit'] && value.matches('[KMGTPEkmgtpe][Ii]$') ? value.substring(0,
         size(value) - 1).upperAscii() + 'i' : value)[0])"
@@ -1647,6 +1654,8 @@ spec:
       expression: variables.given[?'peer-discovery.stellar.org/reload-path'].orValue(params.?data[?'AGENT_RELOAD_PATH'].orValue('/http-command?admin=true&command=config-reload'))
     - name: maxDialedPeers
       expression: params.?data[?'AGENT_MAX_DIALED_PEERS'].orValue('8')
+    - name: dropPeers
+      expression: variables.given[?'peer-discovery.stellar.org/drop-peers'].orValue(params.?data[?'AGENT_DROP_PEERS'].orValue('auto'))
     - name: logLevel
       expression: variables.given[?'peer-discovery.stellar.org/log-level'].orValue(params.?data[?'AGENT_LOG_LEVEL'].orValue('info'))
     - name: sidecarMode
@@ -1705,8 +1714,9 @@ spec:
         value.matches('^[1-9][0-9]{0,4}$') && int(value) >= 1024 && int(value) <= 65535 : name ==
         'peer-discovery.stellar.org/reload' ? value in ['auto', 'http', 'connect', 'off'] : name ==
         'peer-discovery.stellar.org/reload-path' ? value.matches(r\"^/[A-Za-z0-9\\-._~!&'()*+,;=:@%/?]*$\") && size(value)
-        <= 1024 : name == 'peer-discovery.stellar.org/log-level' ? value in ['trace', 'debug', 'info', 'warn', 'error',
-        'fatal', 'silent'] : name == 'peer-discovery.stellar.org/candidate' ? value in ['true', 'false'] : name in
+        <= 1024 : name == 'peer-discovery.stellar.org/drop-peers' ? value in ['never', 'dead', 'auto'] : name ==
+        'peer-discovery.stellar.org/log-level' ? value in ['trace', 'debug', 'info', 'warn', 'error', 'fatal', 'silent'] :
+        name == 'peer-discovery.stellar.org/candidate' ? value in ['true', 'false'] : name in
         ['peer-discovery.stellar.org/injected-version', 'peer-discovery.stellar.org/advertise-address']))).map(name, name
         + {'peer-discovery.stellar.org/agent-image': ' must be an image reference such as
         registry.example/stellar-peer-agent:1.0.0', 'peer-discovery.stellar.org/agent-cpu-request': ' must be a positive
@@ -1717,10 +1727,11 @@ spec:
         'peer-discovery.stellar.org/health-port': ' must be a port from 1024 to 65535',
         'peer-discovery.stellar.org/reload': ' must be auto, http, connect or off',
         'peer-discovery.stellar.org/reload-path': ' must be a path that starts with / and may have a query',
-        'peer-discovery.stellar.org/log-level': ' must be fatal, error, warn, info, debug, trace or silent',
-        'peer-discovery.stellar.org/candidate': ' must be true or false'}[?name].orValue(' is unknown; after
-        peer-discovery.stellar.org/ there can be agent-image, agent-cpu-request, agent-memory-request, agent-memory-limit,
-        core-http-port, core-peer-port, health-port, reload, reload-path, log-level, candidate')) +
+        'peer-discovery.stellar.org/drop-peers': ' must be never, dead or auto', 'peer-discovery.stellar.org/log-level': '
+        must be fatal, error, warn, info, debug, trace or silent', 'peer-discovery.stellar.org/candidate': ' must be true
+        or false'}[?name].orValue(' is unknown; after peer-discovery.stellar.org/ there can be agent-image,
+        agent-cpu-request, agent-memory-request, agent-memory-limit, core-http-port, core-peer-port, health-port, reload,
+        reload-path, drop-peers, log-level, candidate')) +
         (variables.given[?'peer-discovery.stellar.org/core-http-port'].hasValue() && variables.coreHttpPort in
         [variables.corePeerPort, variables.healthPort] ? ['peer-discovery.stellar.org/core-http-port must differ from the
         other ports of Core and the agent'] : []) +

@@ -592,6 +592,8 @@ spec:
               value: "/http-command?admin=true&command=config-reload"
             - name: AGENT_MAX_DIALED_PEERS
               value: "8"
+            - name: AGENT_DROP_PEERS
+              value: "auto"
             - name: AGENT_LOG_LEVEL
               value: "info"
             - name: SIDECAR_MODE

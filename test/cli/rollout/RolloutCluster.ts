@@ -47,6 +47,8 @@ export class RolloutCluster extends MemoryApi implements RolloutApi {
   readonly denied = new Set<string>();
   /** Whether the webhook is called for new pods. */
   injects = true;
+  /** A variable that the webhook does not write, like one of an earlier release. */
+  omits: string | undefined;
   readonly #clock: Clock;
   readonly #containers: Containers;
   #release = installation();
@@ -192,7 +194,10 @@ export class RolloutCluster extends MemoryApi implements RolloutApi {
       spec,
     });
     const context = { settings: deployedSettings(this.#release), serverMinor: 37, namespace, source: name };
-    return this.add(JSON.parse(this.injects ? injectManifests(bare, context).text : bare) as ClusterPod);
+    const pod = JSON.parse(this.injects ? injectManifests(bare, context).text : bare) as ClusterPod;
+    const agent = agentOf(pod);
+    if (agent?.env) Object.assign(agent, { env: agent.env.filter((entry) => entry.name !== this.omits) });
+    return this.add(pod);
   }
 
   async #run(pod: ClusterPod, isRunning: boolean): Promise<void> {

@@ -13,6 +13,8 @@ interface Outcome {
 }
 
 interface SceneOptions {
+  /** A variable that the first agents lack. */
+  readonly omits?: string;
   /** Of the quorum set; by default Core's own. */
   readonly threshold?: number;
   /** The pods started before the webhook did. */
@@ -42,13 +44,15 @@ export class RolloutScene implements Containers {
   /** Validators with one letter each as their names, after a minute of running. */
   static async open(
     letters: string,
-    { bare = false, connected = true, threshold }: SceneOptions = {},
+    { bare = false, connected = true, omits, threshold }: SceneOptions = {},
   ): Promise<RolloutScene> {
     const scene = new RolloutScene(threshold);
     await scene.cluster.install();
     scene.cluster.injects = !bare;
+    scene.cluster.omits = omits;
     for (const letter of letters) await scene.cluster.addValidator(letter);
     scene.cluster.injects = true;
+    scene.cluster.omits = undefined;
     for (const letter of connected ? letters : "") scene.connect(`${letter}-0`);
     await scene.clock.advance(60_000);
     return scene;

@@ -15,6 +15,7 @@ metadata:
     peer-discovery.stellar.org/core-peer-port: "21625"
     peer-discovery.stellar.org/reload: connect
     peer-discovery.stellar.org/reload-path: /config-reload?x=1
+    peer-discovery.stellar.org/drop-peers: dead
     peer-discovery.stellar.org/log-level: debug
     peer-discovery.stellar.org/candidate: "false"
     peer-discovery.stellar.org/health-port: "21627"
@@ -103,6 +104,8 @@ spec:
           value: /config-reload?x=1
         - name: MAX_DIALED_PEERS
           value: "8"
+        - name: DROP_PEERS
+          value: dead
         - name: HEALTH_ADDRESS
           value: "[::]:21627"
         - name: LOG_LEVEL

@@ -71,6 +71,8 @@ spec:
           value: /http-command?admin=true&command=config-reload
         - name: MAX_DIALED_PEERS
           value: "8"
+        - name: DROP_PEERS
+          value: auto
         - name: HEALTH_ADDRESS
           value: "[::]:11627"
         - name: LOG_LEVEL
