@@ -1,5 +1,6 @@
 import type { Finding, Verdict } from "../Finding.ts";
 import type { LinkStatus } from "../../lib/contract/status/LinkStatus.ts";
+import type { PreferredKeys } from "./preferredKeys.ts";
 import type { AgentReport } from "./readAgentReport.ts";
 
 export interface NamespaceStatus {
@@ -76,6 +77,8 @@ export interface Status {
   readonly sources: { readonly validators?: number; readonly endpointSlices?: number };
   readonly namespaces: readonly NamespaceStatus[];
   readonly agents: readonly AgentStatus[];
+  /** For each network whose keys the agents know; absent if there is none. */
+  readonly preferredPeerKeys?: readonly PreferredKeys[];
   /** Other clusters that the release follows. */
   readonly links: readonly LinkStatus[];
 }

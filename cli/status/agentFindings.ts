@@ -9,8 +9,10 @@ import { isOperatorsHelper } from "../../webhook/survey/unlistedPods.ts";
 import { seenItems } from "../cluster/observe.ts";
 import { type Finding, notVisible } from "../Finding.ts";
 import { formerAgentFindings } from "./formerAgents.ts";
-import { agentVariable } from "./observeAgents.ts";
+import { type AgentAnswer, agentVariable } from "./observeAgents.ts";
 import { describeSource } from "./plainWords.ts";
+import type { AgentReport } from "./readAgentReport.ts";
+import { isEveryMissingRefused, refusalFindings } from "./refusalFindings.ts";
 import type { AgentStatus } from "./Status.ts";
 import type { StatusObservation } from "./observeStatus.ts";
 
@@ -88,7 +90,9 @@ function healthStep(pod: string, reason: string): string {
   return logsOf(pod);
 }
 
-function connectStep(pod: string, onlyReports: boolean): string {
+function connectStep(pod: string, onlyReports: boolean, report: AgentReport): string {
+  if (isEveryMissingRefused(report))
+    return "these peers answer but are refused; another finding for this pod says why";
   if (onlyReports)
     return `its agent only reports: set the annotation ${annotations.reload}, or the chart's agent.reload, to auto, then run kubectl stellar-peers rollout --restart`;
   return `check that these Cores run, that NetworkPolicies admit them, and that the port is their PEER_PORT (a port named core-peer, the annotation ${annotations.corePeerPort} or the chart's agent.corePeerPort): ${logsOf(pod)}`;
@@ -97,6 +101,7 @@ function connectStep(pod: string, onlyReports: boolean): string {
 function coreFindings(
   { pod, core, connected, planned, missing }: AnsweringAgent,
   onlyReports: boolean,
+  report: AgentReport,
 ): readonly Finding[] {
   const findings: Finding[] = [];
   // The only validator of its network closes ledgers without any peer.
@@ -116,7 +121,7 @@ function coreFindings(
       code: "peers-unconnected",
       detail: `${pod}: ${connected} of ${planned} planned peers are connected; missing: ${missing.slice(0, 5).join(", ")}`,
       pod,
-      action: connectStep(pod, onlyReports),
+      action: connectStep(pod, onlyReports, report),
     });
   return findings;
 }
@@ -136,12 +141,19 @@ function quorumFindings({ pod, core, quorum }: AnsweringAgent): readonly Finding
   return [{ severity: "warning", code, detail, pod, action }];
 }
 
-function ofOne(agent: AgentStatus, listHashes: readonly string[], onlyReports: boolean): readonly Finding[] {
+function ofOne(
+  agent: AgentStatus,
+  listHashes: readonly string[],
+  onlyReports: boolean,
+  answer: AgentAnswer | undefined,
+): readonly Finding[] {
   if (!agent.answers) return [silent(agent.pod, agent.detail)];
+  if (answer?.state !== "seen") return [];
   return [
     ...formerAgentFindings(agent.pod, agent),
     ...viewFindings(agent, listHashes),
-    ...coreFindings(agent, onlyReports),
+    ...refusalFindings(agent.pod, answer.value),
+    ...coreFindings(agent, onlyReports, answer.value),
     ...quorumFindings(agent),
   ];
 }
@@ -211,6 +223,8 @@ export function agentFindings(
   return [
     ...forbiddenFindings(observation),
     ...mismatchFindings(observation),
-    ...asked.flatMap((agent) => ofOne(agent, hashFor(agent.pod), reporting.has(agent.pod))),
+    ...asked.flatMap((agent) =>
+      ofOne(agent, hashFor(agent.pod), reporting.has(agent.pod), observation.agents.get(agent.pod)),
+    ),
   ];
 }

@@ -8,6 +8,8 @@ import { assessPods } from "./assessPods.ts";
 import { withPublishedRevision } from "./deprecated.ts";
 import { namespaceFindings, namespaceStatuses, servedByOthers } from "./namespaceStatuses.ts";
 import type { StatusObservation } from "./observeStatus.ts";
+import { reportsOf } from "./peeringFindings.ts";
+import { preferredKeys } from "./preferredKeys.ts";
 import { provisioningFindings } from "./provisioning.ts";
 import { leadingPod, readLeader } from "./readLeader.ts";
 import { readList } from "./readList.ts";
@@ -98,6 +100,7 @@ export function assessStatus(observation: StatusObservation): Status {
     ...agentFindings(observation, started, hashes, others),
     ...linkFindings(links),
   ]);
+  const preferredPeerKeys = preferredKeys(reportsOf(observation), peers ?? []);
   return {
     verdict: judge(findings),
     unknown: unknownParts(observation),
@@ -111,6 +114,7 @@ export function assessStatus(observation: StatusObservation): Status {
     },
     namespaces,
     agents,
+    ...(preferredPeerKeys.length > 0 && { preferredPeerKeys }),
     links: links.state === "seen" ? links.value : [],
   };
 }

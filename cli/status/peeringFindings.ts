@@ -107,17 +107,22 @@ function addressFindings(reports: Reports): readonly Finding[] {
   });
 }
 
+/** The report of each agent that answers, sorted by `namespace/pod`. */
+export function reportsOf({ agents }: StatusObservation): Reports {
+  return new Map(
+    [...agents]
+      .flatMap(([pod, answer]) => (answer.state === "seen" ? [[pod, answer.value] as const] : []))
+      .toSorted(([a], [b]) => (a < b ? -1 : 1)),
+  );
+}
+
 /** `otherReleases` are the namespaces that use another list. */
 export function peeringFindings(
   observation: StatusObservation,
   peers: readonly Peer[],
   otherReleases: ReadonlySet<string>,
 ): readonly Finding[] {
-  const reports: Reports = new Map(
-    [...observation.agents]
-      .flatMap(([pod, answer]) => (answer.state === "seen" ? [[pod, answer.value] as const] : []))
-      .toSorted(([a], [b]) => (a < b ? -1 : 1)),
-  );
+  const reports = reportsOf(observation);
   return [
     ...noPeersFindings(observation, reports, peers, otherReleases),
     ...nodeIdFindings(reports),

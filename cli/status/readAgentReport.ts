@@ -5,7 +5,7 @@ import { isFormerStatus, readFormerStatus } from "./formerAgents.ts";
 import { readPeering, type ReportedPeering, text } from "./readPeering.ts";
 
 /** One peer, as an agent reports it. */
-interface ReportedPeer {
+export interface ReportedPeer {
   /** Absent for the local cluster. */
   readonly cluster?: string;
   readonly namespace: string;
@@ -15,6 +15,10 @@ interface ReportedPeer {
   readonly planned: boolean;
   /** As in the agent's `/status`. */
   readonly state: string;
+  /** Its Core's public key. */
+  readonly nodeId?: string;
+  /** Why it is not connected although it answers. Agents before 0.3.0 don't report it. */
+  readonly refusal?: { readonly reason: string; readonly noDrop?: string; readonly retryInSeconds?: number };
 }
 
 /** The set of peers that an agent uses. */
@@ -55,6 +59,10 @@ export interface AgentReport extends DeprecatedAgentFields, ReportedPeering {
   /** May be stale if Core is not healthy. */
   readonly quorum?: Quorum;
   readonly peers: readonly ReportedPeer[];
+  /** Core's own public key, if the agent has needed it. */
+  readonly nodeId?: string;
+  /** The agent's DROP_PEERS, and its drops since it started. Agents before 0.3.0 don't report it. */
+  readonly drops?: { readonly setting: string; readonly dead: number; readonly room: number };
   readonly lastError?: string;
 }
 
@@ -64,8 +72,22 @@ function optional<K extends string>(key: K, value: unknown): Partial<Record<K, s
   return text(value) === "" ? {} : ({ [key]: text(value) } as Record<K, string>);
 }
 
+function readRefusal(value: unknown): Pick<ReportedPeer, "refusal"> {
+  const { reason, noDrop, retryInSeconds } = readFields(value);
+  if (text(reason) === "") return {};
+  const retry = typeof retryInSeconds === "number" && retryInSeconds > 0 && { retryInSeconds };
+  return { refusal: { reason: text(reason), ...optional("noDrop", noDrop), ...retry } };
+}
+
+function readDrops(value: unknown): Pick<AgentReport, "drops"> {
+  const { setting, dead, room } = readFields(value);
+  return text(setting) === ""
+    ? {}
+    : { drops: { setting: text(setting), dead: count(dead), room: count(room) } };
+}
+
 function readPeer(value: unknown): ReportedPeer {
-  const { cluster, namespace, name, peerString, planned, state } = readFields(value);
+  const { cluster, namespace, name, peerString, planned, state, nodeId, refusal } = readFields(value);
   return {
     ...optional("cluster", cluster),
     namespace: text(namespace),
@@ -73,6 +95,8 @@ function readPeer(value: unknown): ReportedPeer {
     peerString: text(peerString),
     planned: planned === true,
     state: text(state),
+    ...optional("nodeId", nodeId),
+    ...readRefusal(refusal),
   };
 }
 
@@ -135,6 +159,8 @@ export function readAgentReport(value: unknown): AgentReport | undefined {
     core: readCore(core),
     ...(quorum && { quorum }),
     peers: Array.isArray(applied["peers"]) ? applied["peers"].slice(0, longestList).map(readPeer) : [],
+    ...optional("nodeId", applied["nodeId"]),
+    ...readDrops(applied["drops"]),
     ...readPeering(value),
     ...optional("lastError", lastError),
   };

@@ -3,6 +3,8 @@ import { describeLink } from "../link/observeLinks.ts";
 import { renderFindings } from "../renderFindings.ts";
 import { visibleLine } from "../visibleText.ts";
 import { describeCore, describeProgress, describeQuorum, describeSource } from "./plainWords.ts";
+import { renderPreferredKeys } from "./preferredKeys.ts";
+import { curedByKeys } from "./refusalFindings.ts";
 import type { AgentStatus, ListStatus, NamespaceStatus, Status, StatusPart } from "./Status.ts";
 
 /** Aligns cells in columns that fit their content. The first row is the heading. */
@@ -125,6 +127,19 @@ function isWell({ copy, barePods }: NamespaceStatus): boolean {
   return ["original", "current", "other"].includes(copy) && barePods === 0;
 }
 
+/** The PREFERRED_PEER_KEYS of each network where that cures a finding, or with `all` of every network. */
+function keyLines({ agents, findings, preferredPeerKeys = [] }: Status, all: boolean): readonly string[] {
+  const pods = new Set(findings.filter(({ code }) => curedByKeys.has(code)).map(({ pod }) => pod));
+  const networks = new Set(
+    agents.flatMap((agent) =>
+      agent.answers && pods.has(agent.pod) ? [agent.network ?? agent.coreNetwork ?? ""] : [],
+    ),
+  );
+  return preferredPeerKeys
+    .filter(({ network }) => all || networks.has(network))
+    .flatMap((keys) => ["", ...renderPreferredKeys(keys).map(visibleLine)]);
+}
+
 /** Maximum number of agents that `--problems` lists, so that a large fleet fits on a screen. */
 const mostTroubled = 10;
 
@@ -153,6 +168,7 @@ export function renderStatus(status: Status, { wide = false, problems = false }:
     ),
     ...section(agents, well, () => agentTable(agents.slice(0, rows), wide)),
     ...(agents.length > rows ? [`and ${agents.length - rows} more`] : []),
+    ...keyLines(status, wide),
   ];
   return `${lines.join("\n")}\n`;
 }

@@ -1,0 +1,81 @@
+/** Peers that answer on Core's network and still are not connected, with the cause that their agents measured. */
+import { annotations } from "../../lib/contract/names.ts";
+import {
+  noDropReasons,
+  type RefusalReason,
+  refusalCures,
+  refusalReasons,
+} from "../../lib/contract/status/statusCodes.ts";
+import type { Finding, FindingCode } from "../Finding.ts";
+import type { AgentReport, ReportedPeer } from "./readAgentReport.ts";
+
+/** `shared-id` has the finding node-id-shared, and `unknown` says no more than peers-unconnected. */
+const codes = {
+  "slots-full": "outbound-slots-full",
+  "preferred-only": "preferred-peers-only",
+  "remote-full": "peer-refuses",
+  "remote-refuses": "peer-refuses",
+  "remote-stale": "dead-connection",
+  "stale-connection": "dead-connection",
+  "shared-id": undefined,
+  unknown: undefined,
+} as const satisfies Record<RefusalReason, FindingCode | undefined>;
+
+/** The findings that PREFERRED_PEER_KEYS cures. */
+export const curedByKeys: ReadonlySet<FindingCode> = new Set([
+  "outbound-slots-full",
+  "drop-did-not-help",
+  "preferred-peers-only",
+  "peer-refuses",
+]);
+
+/** Peers that get a finding each, of one agent. */
+const shown = 5;
+
+/** An agent of another version may report other codes. */
+function isKeyOf<T extends object>(table: T, key: string | undefined): key is Extract<keyof T, string> {
+  return key !== undefined && Object.hasOwn(table, key);
+}
+
+function causeOf({
+  planned,
+  refusal,
+}: ReportedPeer): { code: FindingCode; reason: RefusalReason } | undefined {
+  if (!planned || !refusal || !isKeyOf(codes, refusal.reason)) return undefined;
+  const { noDrop, reason } = refusal;
+  const isInVain = noDrop === "backoff" && (reason === "slots-full" || reason === "unknown");
+  const code = isInVain ? "drop-did-not-help" : codes[reason];
+  return code && { code, reason };
+}
+
+/** Whether a finding here names the cause for each planned peer that Core lacks. */
+export function isEveryMissingRefused({ peers }: AgentReport): boolean {
+  return peers.every((peer) => !peer.planned || peer.state === "connected" || causeOf(peer) !== undefined);
+}
+
+function findingOf(pod: string, peer: ReportedPeer): Finding | undefined {
+  const cause = causeOf(peer);
+  if (!cause) return undefined;
+  const { code, reason } = cause;
+  const { noDrop, retryInSeconds } = peer.refusal ?? {};
+  const retry = retryInSeconds === undefined ? "" : `, so it waits ${Math.ceil(retryInSeconds / 60)} min`;
+  const why = isKeyOf(noDropReasons, noDrop)
+    ? `; the agent drops no peer: ${noDropReasons[noDrop]}${retry}`
+    : "";
+  const name = [peer.cluster, peer.namespace, peer.name].filter(Boolean).join("/");
+  const steps = [
+    refusalCures[reason],
+    ...(curedByKeys.has(code) ? ["kubectl stellar-peers status prints the PREFERRED_PEER_KEYS line"] : []),
+    ...(noDrop === "disabled"
+      ? [
+          `to let the agent drop a peer, set agent.dropPeers or the annotation ${annotations.dropPeers} to ${code === "dead-connection" ? "dead or auto" : "auto"}, and restart the pod`,
+        ]
+      : []),
+  ];
+  const detail = `${pod}: ${name} at ${peer.peerString}: ${refusalReasons[reason]}${why}`;
+  return { severity: "warning", code, detail, pod, action: steps.join("; ") };
+}
+
+export function refusalFindings(pod: string, { peers }: AgentReport): readonly Finding[] {
+  return peers.flatMap((peer) => findingOf(pod, peer) ?? []).slice(0, shown);
+}
