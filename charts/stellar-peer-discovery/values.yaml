@@ -9,12 +9,12 @@ global:
   # Pull secrets that are added to imagePullSecrets, such as [{ name: my-secret }].
   imagePullSecrets: []
 
-# Replaces the chart's name in the names of its objects.
+# Replaces the chart's name in the names of its objects, such as peers.
 nameOverride: ""
-# Replaces the whole name of the chart's objects, which the docs call FULLNAME. Two installations in one cluster need
-# different names.
+# Replaces the whole name of the chart's objects, which the docs call FULLNAME, with one such as peers-blue. Two
+# installations in one cluster need different names.
 fullnameOverride: ""
-# Installs into this namespace instead of the release's. The namespace must exist.
+# Installs into this namespace, such as stellar-system, instead of the release's. The namespace must exist.
 namespaceOverride: ""
 # Labels for all of the chart's objects, such as { team: core }.
 commonLabels: {}
@@ -35,7 +35,7 @@ image:
   registry: ""
   # The path of the webhook's image in its registry.
   repository: stellar-peer-discovery/webhook
-  # The image's tag. If empty, it is the chart's appVersion.
+  # The image's tag, such as 0.3.0. If empty, it is the chart's appVersion.
   tag: ""
   # The image's digest, as sha256:HEX. It overrides the tag.
   digest: ""
@@ -51,16 +51,18 @@ webhook:
   failurePolicy: Ignore
   # How many seconds the API server waits for the webhook, from 1 to 30.
   timeoutSeconds: 3
-  # Annotations for the MutatingWebhookConfiguration.
+  # Annotations for the MutatingWebhookConfiguration, such as { example.org/owner: core }.
   annotations: {}
-  # Like namespaceSelector, but a full label selector with matchLabels and matchExpressions.
+  # Like namespaceSelector, but a full label selector with matchLabels and matchExpressions, such as { matchLabels: {
+  # fleet: blue } }.
   namespaceSelector: {}
-  # A label selector for the pods that may get an agent. If empty, every validator does.
+  # A label selector for the pods that may get an agent, such as { matchLabels: { team: core } }. If empty, every
+  # validator does.
   objectSelector: {}
   # The webhook's HTTPS port. Firewalls usually let the API server reach 10250. With hostNetwork or on Fargate the
   # kubelet has that port, so choose another, such as 9443.
   port: 10250
-  # The HTTP port for the webhook's probes and metrics.
+  # The HTTP port for the webhook's probes and metrics, such as 9090.
   healthPort: 8080
   # If true, a pod with an invalid annotation is refused instead of admitted without an agent.
   rejectInvalid: false
@@ -79,20 +81,23 @@ webhook:
     # has no such right.
     source: own
     secret:
-      # With the source secret, the name of a kubernetes.io/tls Secret whose certificate is for
+      # With the source secret, the name of a kubernetes.io/tls Secret, such as webhook-tls, whose certificate is for
       # FULLNAME.NAMESPACE.svc.
       name: ""
-      # The CA of that certificate, in PEM. To change the CA, first put both the old and the new one here.
+      # The CA of that certificate, in PEM, as from `--set-file webhook.tls.secret.caBundle=ca.crt`. To change the CA,
+      # first put both the old and the new one here.
       caBundle: ""
   certManager:
-    # How long cert-manager's certificates are valid, in hours. The chart's own issuer gives at most 28999h.
+    # How long cert-manager's certificates are valid, in hours, such as 720h. The chart's own issuer gives at most
+    # 28999h.
     duration: 2160h
     issuerRef:
-      # The API group of your issuer. Change it only for an external issuer.
+      # The API group of your issuer. Change it only for an external issuer, such as awspca.cert-manager.io.
       group: cert-manager.io
       # The kind of your issuer: Issuer, ClusterIssuer or an external kind.
       kind: ClusterIssuer
-      # The name of your issuer, which must provide its CA (ACME does not). If empty, the chart creates an issuer.
+      # The name of your issuer, such as company-ca, which must provide its CA (ACME does not). If empty, the chart
+      # creates an issuer.
       name: ""
 
 provisioner:
@@ -129,7 +134,7 @@ agent:
     registry: ""
     # The path of the agent's image in its registry.
     repository: stellar-peer-discovery/agent
-    # The image's tag. If empty, it is the chart's appVersion.
+    # The image's tag, such as 0.3.0. If empty, it is the chart's appVersion.
     tag: ""
     # The image's digest, as sha256:HEX. It overrides the tag.
     digest: ""
@@ -141,15 +146,15 @@ agent:
       cpu: 10m
       # The agent's memory request, from 1Mi to 16Gi. The annotation agent-memory-request overrides it.
       memory: 64Mi
-      # The agent's request for ephemeral storage. It is set only together with the limit.
+      # The agent's request for ephemeral storage, such as 64Mi. It is set only together with the limit.
       ephemeral-storage: 32Mi
     limits:
-      # The agent's CPU limit. It is set only if all other containers of the pod have one.
+      # The agent's CPU limit, such as 200m. It is set only if all other containers of the pod have one.
       cpu: 100m
       # The agent's memory limit, from 16Mi to 32Gi. Above it the agent restarts, and Core runs on.
       memory: 128Mi
-      # The agent's limit for ephemeral storage, which its logs count toward. It is set only if all other containers
-      # of the pod have one.
+      # The agent's limit for ephemeral storage, such as 256Mi. Its logs count toward it. It is set only if all other
+      # containers of the pod have one.
       ephemeral-storage: 128Mi
   # The user id of the agent in pods that would otherwise run it as root.
   runAsUser: 65532
@@ -166,7 +171,8 @@ agent:
     # Where agents find validators: stellarnodes, endpointslices (the pods behind your Services), or auto, which is
     # both and also every pod that is labeled as a validator.
     source: auto
-    # The label selector for your own Services, with the sources auto and endpointslices.
+    # The label selector for your own Services, in kubectl's notation, such as role=validator. It counts with the
+    # sources auto and endpointslices.
     selector: stellar.org/node-type=Validator
     # Whose validators count as peers: those of enabled namespaces, of all namespaces, or with own only those of the
     # same namespace. With all, anyone who can create a StellarNode can add peers.
@@ -178,7 +184,7 @@ agent:
   # How the agent gives peers to Core. connect calls Core's /connect. auto also tries a config-reload, which no
   # released Core has, and http keeps retrying that. off only observes.
   reload: auto
-  # The path of the config-reload request.
+  # The path of the config-reload request, with a leading / and no white space, such as /config-reload.
   reloadPath: /http-command?admin=true&command=config-reload
   # How many peers an agent asks its Core to connect to, from 1 to 1000. Keep it at or below Core's
   # TARGET_PEER_CONNECTIONS. In a network of more than 41 validators, an agent asks for at most 12.
@@ -197,9 +203,9 @@ fencing:
 serviceAccount:
   # Creates the webhook's service account. If false, name an existing one.
   create: true
-  # The name of the webhook's service account. If empty, it is FULLNAME.
+  # The name of the webhook's service account, such as peers-webhook. If empty, it is FULLNAME.
   name: ""
-  # Annotations for that account, such as those for a cloud identity.
+  # Annotations for that account, such as { iam.gke.io/gcp-service-account: EMAIL } for a cloud identity.
   annotations: {}
 
 cli:
@@ -209,19 +215,19 @@ cli:
 
 resources:
   requests:
-    # The webhook's CPU request.
+    # The webhook's CPU request, such as 100m.
     cpu: 50m
-    # The webhook's memory request.
+    # The webhook's memory request, such as 128Mi.
     memory: 96Mi
   limits:
-    # The webhook's memory limit. The default is enough for 500 enabled namespaces.
+    # The webhook's memory limit, such as 512Mi. The default is enough for 500 enabled namespaces.
     memory: 256Mi
 
-# More environment variables for the webhook's container, as a list of name and value.
+# More environment variables for the webhook's container, such as [{ name: NO_PROXY, value: .svc }].
 extraEnv: []
-# More volumes for the webhook's pods, written as in a pod.
+# More volumes for the webhook's pods, written as in a pod, such as [{ name: ca, configMap: { name: company-ca } }].
 extraVolumes: []
-# More volume mounts for the webhook's container, written as in a pod.
+# More volume mounts for the webhook's container, written as in a pod, such as [{ name: ca, mountPath: /etc/ca }].
 extraVolumeMounts: []
 
 # The security context of the webhook's pods. Set a field to null to leave it out. On OpenShift, the chart leaves out
@@ -236,7 +242,8 @@ podSecurityContext:
   # The group that owns the pod's volumes. Any id works.
   fsGroup: 65532
   seccompProfile:
-    # The seccomp profile. Pod Security `restricted` requires one.
+    # The seccomp profile: RuntimeDefault, Localhost or Unconfined. Pod Security `restricted` requires one of the
+    # first two.
     type: RuntimeDefault
 securityContext:
   # Pod Security `restricted` requires false.
@@ -250,11 +257,11 @@ securityContext:
 # Runs the webhook on its node's network, for control planes that can't reach pods, such as EKS with an overlay
 # network. It needs another webhook.port, and a namespace that does not enforce Pod Security.
 hostNetwork: false
-# The DNS policy of the webhook's pods. If empty, it is the cluster's default, or ClusterFirstWithHostNet with
-# hostNetwork.
+# The DNS policy of the webhook's pods: ClusterFirst, ClusterFirstWithHostNet or Default. If empty, it is the
+# cluster's default, or ClusterFirstWithHostNet with hostNetwork.
 dnsPolicy: ""
-# The update strategy of the webhook's Deployment. If empty, a new replica starts before an old one stops, or after it
-# with hostNetwork.
+# The update strategy of the webhook's Deployment, such as { type: Recreate }. If empty, a new replica starts before
+# an old one stops, or after it with hostNetwork.
 deploymentStrategy: {}
 # How many old ReplicaSets the Deployment keeps.
 revisionHistoryLimit: 3
@@ -282,7 +289,7 @@ readinessProbe:
   failureThreshold: 2
 
 service:
-  # Annotations for the webhook's Service, such as those for a service mesh.
+  # Annotations for the webhook's Service, such as { example.org/owner: core }.
   annotations: {}
   # The Service's IP family policy: SingleStack, PreferDualStack or RequireDualStack. If empty, it is the cluster's
   # default.
@@ -290,19 +297,23 @@ service:
   # The Service's IP families, such as [IPv4, IPv6]. The API server uses the first.
   ipFamilies: []
 
-# Annotations for the webhook's pods.
+# Annotations for the webhook's pods, such as { linkerd.io/inject: disabled }.
 podAnnotations: {}
-# More labels for the webhook's pods.
+# More labels for the webhook's pods, such as { team: core }.
 podLabels: {}
 # The priority class of the webhook's pods, such as system-cluster-critical.
 priorityClassName: ""
-# The node selector of the webhook's pods.
+# The node selector of the webhook's pods, such as { pool: system }.
 nodeSelector: { kubernetes.io/os: linux }
-# The tolerations of the webhook's pods, written as in a pod.
+# The tolerations of the webhook's pods, written as in a pod, such as [{ key: CriticalAddonsOnly, operator: Exists }].
 tolerations: []
-# The affinity of the webhook's pods, written as in a pod.
+# The affinity of the webhook's pods, written as in a pod, such as { nodeAffinity: {
+# preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 1, preference: { matchExpressions: [{ key: pool,
+# operator: Exists }] } }] } }.
 affinity: {}
-# How the webhook's pods are spread. If empty, they are spread over nodes.
+# How the webhook's pods are spread, such as [{ maxSkew: 1, topologyKey: topology.kubernetes.io/zone,
+# whenUnsatisfiable: ScheduleAnyway, labelSelector: { matchLabels: { team: core } } }]. If empty, they are spread over
+# nodes.
 topologySpreadConstraints: []
 
 podDisruptionBudget:
@@ -319,30 +330,34 @@ monitoring:
   serviceMonitor:
     # Creates a ServiceMonitor that scrapes the webhook.
     enabled: false
-    # The time between two scrapes.
+    # The time between two scrapes, such as 1m.
     interval: 30s
     # How long a scrape may take, such as 10s. If empty, it is Prometheus's default.
     scrapeTimeout: ""
     # If true, the webhook's own labels win over those that Prometheus adds.
     honorLabels: false
-    # Relabeling rules for the targets, in the Prometheus operator's format.
+    # Relabeling rules for the targets, in the Prometheus operator's format, such as [{ targetLabel: cluster,
+    # replacement: west }].
     relabelings: []
-    # Relabeling rules for the scraped series, in the Prometheus operator's format.
+    # Relabeling rules for the scraped series, in the Prometheus operator's format, such as [{ action: drop,
+    # sourceLabels: [__name__], regex: nodejs_.* }].
     metricRelabelings: []
     # Labels by which your Prometheus selects this object, such as { release: prometheus }.
     labels: {}
   podMonitor:
     # Creates a PodMonitor that scrapes the agents in all namespaces.
     enabled: false
-    # The time between two scrapes.
+    # The time between two scrapes, such as 1m.
     interval: 30s
     # How long a scrape may take, such as 10s. If empty, it is Prometheus's default.
     scrapeTimeout: ""
     # If true, the agents' own labels win over those that Prometheus adds. Any pod can then claim another's namespace.
     honorLabels: false
-    # Relabeling rules for the targets, in the Prometheus operator's format.
+    # Relabeling rules for the targets, in the Prometheus operator's format, such as [{ targetLabel: cluster,
+    # replacement: west }].
     relabelings: []
-    # Relabeling rules for the scraped series, in the Prometheus operator's format.
+    # Relabeling rules for the scraped series, in the Prometheus operator's format, such as [{ action: drop,
+    # sourceLabels: [__name__], regex: nodejs_.* }].
     metricRelabelings: []
     # Labels by which your Prometheus selects this object, such as { release: prometheus }.
     labels: {}
@@ -357,7 +372,7 @@ monitoring:
     labels:
       # The label by which Grafana's sidecar finds that ConfigMap.
       grafana_dashboard: "1"
-    # Annotations for the dashboard's ConfigMap.
+    # Annotations for the dashboard's ConfigMap, such as { example.org/owner: core }.
     annotations: {}
     # The Grafana folder for the dashboard, such as Stellar.
     folder: ""
