@@ -326,6 +326,7 @@ describe("the chart refuses", { skip: control.skip }, () => {
     ["monitoring.podMonitor.scrapeTimeout=soon", /scrapeTimeout/],
     ["agent.resources.limits.cpu=null", /cpu/],
     ["image.tag=a:b", /image\.tag is "a:b", and must be a tag/],
+    ["agent.dropPeers=always", /agent\.dropPeers is "always", and must be never, dead or auto/],
     ["agent.reload=true", /agent\.reload is "true", and must be auto, http, connect or off/],
     ["agent.resources.requests.cpu=100", /requests\.cpu is "100".*did you mean 100m\?/],
     ["agent.resources.limits.memory=128m", /limits\.memory is "128m".*did you mean 128Mi\?/],

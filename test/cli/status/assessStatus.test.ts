@@ -223,7 +223,17 @@ describe("namespaces", () => {
   test("with agents of other settings, and never the one agent that has the new ones", () => {
     const withSource = (name: string, value: string) => ({
       ...podObject(name, true),
-      spec: { containers: [{ name: "peer-agent", env: [{ name: "DISCOVERY_SOURCE", value }] }] },
+      spec: {
+        containers: [
+          {
+            name: "peer-agent",
+            env: [
+              { name: "DISCOVERY_SOURCE", value },
+              { name: "DROP_PEERS", value: "auto" },
+            ],
+          },
+        ],
+      },
     });
     const view = { source: "picture", reason: "its answer is up to date", hash: "00" };
     const agents = new Map([
