@@ -192,7 +192,9 @@ export class PeerContacts {
         .filter(isNamed)
         .map(({ host }) => host),
     );
-    const unfound = planned.filter(({ addresses }) => !addresses.some((address) => byAddress.has(address)));
+    // An answer outlasts a pending handshake, which may well end in a refusal.
+    const isFound = (address: string): boolean => byAddress.get(address)?.authenticated === true;
+    const unfound = planned.filter(({ addresses }) => !addresses.some(isFound));
     const asked = unfound.flatMap(({ addresses, peer }) =>
       addresses
         .filter((address) => isUnreached(address) || this.#ids.get(idKey(peer, address)).value !== undefined)

@@ -66,6 +66,13 @@ describe("an agent whose Core has no free outbound slot", () => {
       assert.deepEqual(scene.log.about("peers.rejected"), []);
     });
 
+  it("makes room although each handshake lasts for several checks", async () => {
+    await crowded({ handshake: 600 });
+    scene.publish().run();
+    await scene.clock.advance(15_000);
+    assert.deepEqual([scene.states(), dropped().length], [{ v2: "connected", v3: "connected" }, 2]);
+  });
+
   for (const setting of ["", "never", "dead"])
     it(`drops nothing with DROP_PEERS "${setting}", and logs the cure once`, async () => {
       await crowded({ setting, validators: 2 });

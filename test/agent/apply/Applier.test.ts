@@ -123,7 +123,6 @@ describe("an applier", () => {
     const dialed = scene.dialed();
     assert.ok(dialed.includes(three.peerString) && !dialed.includes("10.0.0.3:11625"));
     assert.ok(dialed.indexOf(four.peerString) < dialed.indexOf("10.0.0.4:11625"));
-    assert.ok(dialed.indexOf("10.0.0.4:11625") < dialed.indexOf(four.peerString));
     assert.ok(!dialed.includes(scene.core.address), "never itself");
   });
 

@@ -25,6 +25,8 @@ export interface ApplierSceneOptions {
   readonly core?: Partial<CoreModelOptions>;
   /** The number of testnet validators, including the agent's own (v1). Defaults to 4. */
   readonly validators?: number;
+  /** Milliseconds that a handshake between Cores takes. */
+  readonly handshake?: number;
   /** Overrides some of the commands that the agent sends to its Core. */
   readonly wrap?: (core: CoreApi, scene: ApplierScene) => Partial<CoreApi>;
 }
@@ -41,7 +43,7 @@ function altered(core: CoreApi, changes: Partial<CoreApi>): CoreApi {
 export class ApplierScene {
   readonly clock = new VirtualClock();
   /** Two connected Cores can close ledgers, so the other Cores need no connections to each other. */
-  readonly network = new FakeNetwork({ quorum: 2 });
+  readonly network: FakeNetwork;
   readonly log = new RecordedLog();
   readonly metrics = new RecordedApplyMetrics();
   readonly networks: string[] = [];
@@ -59,8 +61,9 @@ export class ApplierScene {
   readonly #stop = new AbortController();
   #ended: Promise<unknown> = Promise.resolve();
 
-  constructor({ environment = {}, core = {}, validators = 4, wrap }: ApplierSceneOptions = {}) {
+  constructor({ environment = {}, core = {}, handshake, validators = 4, wrap }: ApplierSceneOptions = {}) {
     const { clock, log, metrics } = this;
+    this.network = new FakeNetwork({ quorum: 2, handshake });
     this.peers = Array.from({ length: validators }, (_, index) => makeValidator(index + 1));
     const [own = makeValidator(1), ...others] = this.peers;
     this.core = this.#make(own, core);

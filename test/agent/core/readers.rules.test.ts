@@ -52,7 +52,7 @@ describe("the parsers of Core's answers", () => {
         quorum: { agree: 3, missing: 0, delayed: 0, disagree: 0, failAt: 2, phase: "EXTERNALIZE" },
       },
     });
-    const outbound = { direction: "outbound", authenticated: true } as const;
+    const outbound = { direction: "outbound", authenticated: true, ageSeconds: 38 } as const;
     assert.deepEqual(readPeers(answer(syncedPeers)), {
       ok: true,
       value: {
