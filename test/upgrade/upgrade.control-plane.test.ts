@@ -74,14 +74,15 @@ async function upgradeStory(scene: UpgradeScene, release: Release, certManager: 
     await fleet.elect("alpha");
     await fleet.move("beta", next);
     if (process.env["UPGRADE_TO"]) return;
-    const dropping = (await scene.status()).agents.filter(
-      (one) => one.answers && one.drops?.setting === "auto",
-    );
-    assert.deepEqual(
-      dropping.map(({ pod }) => pod),
-      [`${namespace}/beta-0`],
-      "only the new pod may drop peers",
-    );
+    await holds("only the new pod may drop peers", async () => {
+      const dropping = (await scene.status()).agents.filter(
+        (one) => one.answers && one.drops?.setting === "auto",
+      );
+      assert.deepEqual(
+        dropping.map(({ pod }) => pod),
+        [`${namespace}/beta-0`],
+      );
+    });
   });
   await step("move a validator under a new leader", async () => {
     await fleet.elect("beta");

@@ -38,6 +38,7 @@ describe("inject", () => {
     assert.equal(agent?.image, "agent:9");
     const value = (name: string) => agent?.env?.find((one) => one.name === name)?.value;
     assert.equal(value("RELOAD"), "off");
+    assert.equal(value("DROP_PEERS"), "auto");
     assert.equal(value("STATIC_PEERS"), "192.0.2.1:11625");
     assert.equal(
       value("STATIC_PEERS_FROM_CHART"),

@@ -4,9 +4,13 @@ import { knownPassphrases } from "../../../lib/contract/networks.ts";
 import { type ClusterPod, type KubeObject, objectKey } from "../../../lib/kube/KubeObject.ts";
 import { corePortsOf } from "../../../webhook/inject/corePorts.ts";
 import { podOf } from "../../examples/podOf.ts";
+import type { CoreModelOptions } from "../../lab/fake-core/CoreModel.ts";
 
 /** What a Core's own configuration says. A mistake in a manifest does not change it. */
-export interface CoreFacts {
+export interface CoreFacts extends Pick<
+  CoreModelOptions,
+  "inboundSlots" | "outboundSlots" | "preferredKeys" | "preferredOnly"
+> {
   readonly passphrase: string;
   readonly peerPort: number;
   readonly httpPort: number;
