@@ -174,7 +174,7 @@ export class StaleConnections {
     const renamed = this.#unconnected.filter((other) => tenantOf(other) === tenantOf(former.peer));
     const candidates = (same ? [same] : renamed).filter((other) => !isNamed(other));
     const isOldAlive = candidates.length > 0 ? ask(former.podAddress) : undefined;
-    const [moved] = candidates.filter((other) => ask(podAddressOf(other, listing)) === true);
+    const moved = candidates.find((other) => ask(podAddressOf(other, listing)) === true);
     const verdict = !moved || isOldAlive === undefined ? "unproven" : isOldAlive ? "duplicate" : "dead";
     return { connection, former, successor: moved ?? same, verdict };
   }
