@@ -55,6 +55,11 @@ function isRefused({ answer, connection, isSelf, planned }: Contact): boolean {
   return planned && !isSelf && answer !== undefined && connection?.authenticated !== true;
 }
 
+/** A planned peer that the agent has yet to ask who it is. */
+function awaitsAnswer({ addresses, answer, connection, planned, problem }: Contact): boolean {
+  return planned && addresses.length > 0 && !connection && !answer && problem === undefined;
+}
+
 /** Finds out why Core refuses peers, drops what decideDrop chooses, and reports both. */
 export class PeerDrops {
   readonly #options: PeerDropsOptions;
@@ -216,12 +221,7 @@ export class PeerDrops {
     const now = this.#options.clock.monotonic();
     // A sibling that Core reaches through a Service is known by its node id only.
     const isUnidentified = (other: Contact): boolean =>
-      other.planned &&
-      this.#isOwn(other.peer) &&
-      !other.isSelf &&
-      !other.connection &&
-      !other.answer &&
-      !other.problem;
+      awaitsAnswer(other) && this.#isOwn(other.peer) && !this.#isStale(other.peer.peerString);
     const isDialing = contact.connection !== undefined || refusal.cause !== "slots-full";
     return decideDrop({
       cause: "slots-full",

@@ -73,6 +73,17 @@ describe("an agent whose Core has no free outbound slot", () => {
     assert.deepEqual([scene.states(), dropped().length], [{ v2: "connected", v3: "connected" }, 2]);
   });
 
+  it("makes room for one sibling while two pods share the node id of another", async () => {
+    await crowded({ slots: 8 });
+    scene.publish(scene.peers.slice(0, 2)).run();
+    await scene.clock.advance(minute);
+    const copy = makeValidator(2, { ip: "10.0.1.2" });
+    scene.join(copy, { passive: true });
+    scene.publish([makeValidator(1), copy, makeValidator(3)]);
+    await scene.clock.advance(15_000);
+    assert.deepEqual(scene.states(), { v2: "stale", v3: "connected" });
+  });
+
   for (const setting of ["", "never", "dead"])
     it(`drops nothing with DROP_PEERS "${setting}", and logs the cure once`, async () => {
       await crowded({ setting, validators: 2 });

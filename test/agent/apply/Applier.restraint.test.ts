@@ -169,7 +169,8 @@ describe("an applier restrains itself:", () => {
       .dials()
       .filter(({ target }) => target.includes("10.0.0.3"))
       .map(({ at }) => at);
-    const waits = times.slice(1).map((at, index) => at - (times[index] ?? 0));
+    // In seconds: the first ones last as long as a handshake, and end with whichever check comes next.
+    const waits = times.slice(1).map((at, index) => Math.round((at - (times[index] ?? 0)) / 1_000));
     assert.ok(times.length >= 6 && times.length <= 18, `${times.length} times`);
     assert.deepEqual(
       waits,

@@ -12,9 +12,7 @@ const slots = 2;
 
 /** Counts the peers that the agent reports as unreached because no slot is free. */
 function refusedBy(validator: Validator): number {
-  const wanted = validator.peers.filter(
-    ({ detail, state }) => state === "unreached" && detail?.includes("free slot"),
-  );
+  const wanted = validator.peers.filter(({ refusal }) => refusal?.reason === "slots-full");
   return wanted.length;
 }
 
