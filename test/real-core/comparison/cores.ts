@@ -1,7 +1,15 @@
 import type { ValidatorPod } from "./ValidatorPod.ts";
 import type { World } from "./World.ts";
 
-/** Questions that scenarios ask of several validators' Cores at once. */
+/** What scenarios do with, and ask of, several validators' Cores at once. */
+
+/** Starts them half a second apart. In the same instant, two would dial each other, refuse both calls, and back off. */
+export async function startCores(world: World, validators = world.validators): Promise<void> {
+  for (const [index, validator] of validators.entries()) {
+    if (index > 0) await world.pass(0.5);
+    validator.startCore();
+  }
+}
 
 export async function slotsFill(world: World, slots: number, validators = world.validators): Promise<void> {
   await world.until(`the ${slots} outbound slots are full`, async () => {

@@ -1,5 +1,5 @@
 import type { Comparison } from "../Comparison.ts";
-import { drops, fewestPublicPeers, slotsFill } from "../cores.ts";
+import { drops, fewestPublicPeers, slotsFill, startCores } from "../cores.ts";
 import { countPairs, timeToConnect } from "../pairs.ts";
 import { atLeast, atMost, inSeconds } from "../Row.ts";
 import { atClusterIp, type Fleet, type World } from "../World.ts";
@@ -41,7 +41,7 @@ async function play(world: World, slots: number, agents: Fleet["agents"]): Promi
       slots,
       validators.filter((validator) => !starting.includes(validator)),
     );
-    for (const validator of starting) validator.startCore();
+    await startCores(world, starting);
     const [time] = await Promise.all([timeToConnect(world, limit), world.pass(limit)]);
     times.push(time);
     pairs.push(await countPairs(world));

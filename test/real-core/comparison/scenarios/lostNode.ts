@@ -1,5 +1,5 @@
 import type { Comparison } from "../Comparison.ts";
-import { drops, nextLedger } from "../cores.ts";
+import { drops, nextLedger, startCores } from "../cores.ts";
 import { timeToConnect } from "../pairs.ts";
 import { inEachRun, inSeconds } from "../Row.ts";
 import { atClusterIp, type Fleet, type World } from "../World.ts";
@@ -26,10 +26,8 @@ async function play(world: World, agents: Fleet["agents"]): Promise<Result> {
     agents,
     configure: (siblings) => ({ knownPeers: agents ? [] : siblings.map(atClusterIp) }),
   });
-  for (const validator of world.validators) {
-    validator.start();
-    await world.pass(0.5);
-  }
+  for (const validator of world.validators) validator.startAgent();
+  await startCores(world);
   if ((await timeToConnect(world, limit)) === Infinity) throw new Error("the five never connected");
   await world.pass(20);
   await nextLedger(world);

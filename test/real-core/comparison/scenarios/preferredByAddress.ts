@@ -1,6 +1,6 @@
 import { makeCoreIdentity } from "../../../lab/real-core/coreConfiguration.ts";
 import type { Comparison } from "../Comparison.ts";
-import { drops, nextLedger, slotsFill } from "../cores.ts";
+import { drops, nextLedger, slotsFill, startCores } from "../cores.ts";
 import { longestGap, timeToConnect } from "../pairs.ts";
 import { atMost, inSeconds, type Row } from "../Row.ts";
 import { atClusterIp, type Fleet, type World } from "../World.ts";
@@ -45,11 +45,7 @@ async function play(world: World, { keys, ...side }: Side): Promise<Result> {
   const stopOutsider = await world.startCaller(outsider);
   for (const validator of validators) validator.startAgent();
   await world.pass(10);
-  // Cores that start in the same instant dial each other at once, refuse both connections, and back off.
-  for (const validator of validators) {
-    validator.startCore();
-    await world.pass(0.5);
-  }
+  await startCores(world);
   await timeToConnect(world, 60);
   await slotsFill(world, slots);
   await nextLedger(world);

@@ -1,5 +1,5 @@
 import type { Comparison } from "../Comparison.ts";
-import { ledgers, nextLedger } from "../cores.ts";
+import { ledgers, nextLedger, startCores } from "../cores.ts";
 import { timeToConnect } from "../pairs.ts";
 import { inEachRun, inSeconds, type Row } from "../Row.ts";
 import type { StableAddresses, ValidatorPod } from "../ValidatorPod.ts";
@@ -42,10 +42,8 @@ async function play(world: World, known?: (sibling: StableAddresses) => string):
     agents: known ? undefined : "auto",
     configure: (siblings) => ({ knownPeers: known ? siblings.map(known) : [] }),
   });
-  for (const validator of world.validators) {
-    validator.start();
-    await world.pass(0.5);
-  }
+  for (const validator of world.validators) validator.startAgent();
+  await startCores(world);
   await timeToConnect(world, limit);
   await world.pass(20);
   const restarts: Restart[] = [];
