@@ -227,6 +227,23 @@ describe("an agent whose peer returns at a new address", () => {
     assert.deepEqual([dropped(), peer("v2")?.state], [[], "connected"]);
   });
 
+  it("drops nothing for a tenant that claims another peer's node id and then moves", async () => {
+    await connected("auto");
+    const [first, second] = ["10.0.2.1", "10.0.2.2"].map((ip) =>
+      makeValidator(9, { namespace: "tenant", ip }),
+    );
+    const own = [makeValidator(1), makeValidator(3)];
+    const claiming = scene.join(first, { key: "v2", passive: true });
+    scene.publish([...own, first]);
+    await scene.clock.advance(minute);
+    assert.equal(peer("v9")?.address, "10.0.0.2:11625");
+    claiming.stop();
+    scene.join(second, { key: "v2", passive: true });
+    scene.publish([...own, second]);
+    await scene.clock.advance(minute);
+    assert.deepEqual(dropped(), []);
+  });
+
   it("drops a dead connection at an advertised address that stays the same", async () => {
     scene = new ApplierScene({ validators: 2, environment: { DROP_PEERS: "dead" } });
     const advertised = makeValidator(2, { ip: "203.0.113.2" });
