@@ -54,6 +54,7 @@ export async function openClusters(options: ClusterOptions): Promise<readonly Li
     const plane = await MemoryPlane.open({
       rendered,
       directory,
+      name,
       server: clusterNames.indexOf(name),
       prepare,
     });

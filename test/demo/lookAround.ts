@@ -1,17 +1,26 @@
 import { names } from "../../lib/contract/names.ts";
 import type { Stage } from "../lab/stage/Stage.ts";
 
-/** Commands to paste into another terminal while the stage is open. `cli` is the path of the CLI. */
+/**
+ * Commands to paste into another terminal while the stage is open. The first sets up the others. `cli` is the path of
+ * the CLI.
+ */
 export function lookAround(stage: Stage, cli: string): readonly string[] {
   const { namespace, plane } = stage;
-  const command = `"${process.execPath}" "${cli}"`;
+  const tools = plane.tools === undefined ? "" : ` PATH="${plane.tools}:$PATH"`;
+  // Without a kubelet, a real API server can't reach the agents.
+  const commands = [
+    "status",
+    "dashboard",
+    `logs ${namespace}/alpha-0`,
+    `explain ${namespace}/beta-0`,
+    "rollout --dry-run",
+  ];
   return [
-    `export KUBECONFIG="${plane.kubeconfig}"`,
-    ...(plane.tools === undefined ? [] : [`export PATH="${plane.tools}:$PATH"`]),
+    `export KUBECONFIG="${plane.kubeconfig}"${tools}; stellar-peers() { "${process.execPath}" "${cli}" "$@"; }`,
+    ...(plane.node ? commands.map((command) => `stellar-peers ${command}`) : []),
     `kubectl get configmap ${names.configMap} -n ${names.namespace} -o jsonpath='{.data.peers\\.json}'`,
     `kubectl get lease ${names.lease} -n ${names.namespace} -o yaml`,
-    // Without a kubelet, a real API server can't reach the agents.
-    ...(plane.kind === "memory" ? [`${command} status`, `${command} dashboard`] : []),
     ...stage
       .agents()
       .map(({ name, healthPort }) => `curl -s http://127.0.0.1:${healthPort}/status  # ${name}`),

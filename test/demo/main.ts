@@ -104,7 +104,7 @@ async function openCores({ clusters }: Options, directory: string): Promise<Stag
 
 /** Starts the demo's control plane. Rejects with instructions if a real control plane is unavailable. */
 async function openPlane({ kind, injection }: Options, directory: string, report: Report): Promise<Plane> {
-  if (kind === "memory") return MemoryPlane.open({ rendered: rendered, directory });
+  if (kind === "memory") return MemoryPlane.open({ rendered, directory, name: "demo" });
   const binaries = await prepareBinaries(
     process.env,
     lineProgress((line) => report.say(line)),

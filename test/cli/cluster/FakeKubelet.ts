@@ -1,20 +1,9 @@
-import { createHash } from "node:crypto";
 import { once } from "node:events";
 import type { IncomingMessage } from "node:http";
 import { createServer, type Server } from "node:https";
 import type { AddressInfo, Socket } from "node:net";
 import { issueAuthority, issueLeaf } from "../../../webhook/tls/CertificateAuthority.ts";
-
-/** A binary WebSocket frame (RFC 6455, section 5.2) of less than 126 bytes for a channel of v4.channel.k8s.io. */
-function frame(channel: number, data: Buffer): Buffer {
-  return Buffer.concat([Buffer.of(0x82, data.length + 1, channel), data]);
-}
-
-/** The text in a client's frame of less than 126 bytes, after its channel. */
-function textOf(masked: Buffer): string {
-  const plain = masked.subarray(6).map((byte, index) => byte ^ (masked[2 + (index % 4)] ?? 0));
-  return Buffer.from(plain).toString("utf8", 1);
-}
+import { acceptChannels, channelFrames, readClientFrame } from "../../lab/memory-api/channelFrames.ts";
 
 /**
  * A kubelet's port-forward over WebSocket (cri/streaming/portforward/websocket.go). In its pods, port 1 is closed and
@@ -51,19 +40,15 @@ export class FakeKubelet {
     this.sockets.add(socket);
     socket.on("error", () => undefined).on("end", () => socket.destroy());
     socket.on("close", () => this.sockets.delete(socket));
-    const key = `${headers["sec-websocket-key"]}258EAFA5-E914-47DA-95CA-C5AB0DC85B11`;
-    const accept = createHash("sha1").update(key).digest("base64");
-    socket.write(
-      `HTTP/1.1 101 Switching Protocols\r\nUpgrade: websocket\r\nConnection: Upgrade\r\nSec-WebSocket-Accept: ${accept}\r\nSec-WebSocket-Protocol: v4.channel.k8s.io\r\n\r\n`,
-    );
+    socket.write(acceptChannels(headers));
     const port = Number(new URL(url, "https://kubelet").searchParams.get("port"));
-    for (const channel of [0, 1]) socket.write(frame(channel, Buffer.of(port % 256, port >> 8)));
-    if (port === 1) socket.end(frame(1, Buffer.from("error forwarding port 1: connection refused")));
+    for (const channel of [0, 1]) socket.write(channelFrames(channel, Buffer.of(port % 256, port >> 8)));
+    if (port === 1) socket.end(channelFrames(1, Buffer.from("error forwarding port 1: connection refused")));
     socket.once("data", (data: Buffer) => {
       if (port <= 2) return;
-      const [line] = textOf(data).split("\r\n");
-      socket.write(frame(0, Buffer.from("HTTP/1.0 200 OK\r\n\r\n")));
-      socket.end(frame(0, Buffer.from(JSON.stringify({ line, port }))));
+      const [line] = String(readClientFrame(data)?.data).split("\r\n");
+      socket.write(channelFrames(0, Buffer.from("HTTP/1.0 200 OK\r\n\r\n")));
+      socket.end(channelFrames(0, Buffer.from(JSON.stringify({ line, port }))));
     });
   }
 }

@@ -10,14 +10,7 @@ export interface ApiRequest {
   readonly signal: AbortSignal;
 }
 
-/** A document, or the JSON lines of a watch without their newlines. */
+/** A document, or the JSON lines of a watch or a log, without their newlines. */
 export type ApiAnswer =
   | { readonly status: number; readonly document: unknown }
   | { readonly status: 200; readonly lines: AsyncIterable<string> };
-
-/** Requests a path from a pod's HTTP server. Rejects with the API server's error if the pod is unreachable. */
-export type PodProxy = (
-  pod: { readonly namespace: string; readonly name: string; readonly port: number },
-  path: string,
-  signal: AbortSignal,
-) => Promise<ApiAnswer>;

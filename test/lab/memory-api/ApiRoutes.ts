@@ -1,8 +1,9 @@
 import type { Collection, KubeList } from "../../../lib/kube/KubeApi.ts";
 import { type KubeObject, objectKey } from "../../../lib/kube/KubeObject.ts";
-import type { ApiAnswer, ApiRequest, PodProxy } from "./ApiRequest.ts";
+import type { ApiAnswer, ApiRequest } from "./ApiRequest.ts";
 import { discoveryDocument } from "./discoveryDocument.ts";
 import type { MemoryApi } from "./MemoryApi.ts";
+import type { PodAccess } from "./PodAccess.ts";
 import { refusals } from "./refusals.ts";
 import { parseResourcePath, type ResourcePath } from "./resourceTypes.ts";
 import { parseFieldSelector, parseLabelSelector } from "./selectors.ts";
@@ -75,11 +76,11 @@ const usualTimeout = 1800;
 /** Handles authenticated requests to the API server. */
 export class ApiRoutes {
   readonly #api: MemoryApi;
-  readonly #proxyPod: PodProxy | undefined;
+  readonly #pods: PodAccess | undefined;
 
-  constructor(api: MemoryApi, proxyPod?: PodProxy) {
+  constructor(api: MemoryApi, pods?: PodAccess) {
     this.#api = api;
-    this.#proxyPod = proxyPod;
+    this.#pods = pods;
   }
 
   /** Rejects with the server's refusal. */
@@ -92,21 +93,38 @@ export class ApiRoutes {
     const discovery = discoveryDocument(pathname);
     if (discovery !== undefined) return { status: 200, document: discovery };
     const proxied = podProxyPath.exec(pathname)?.groups;
-    if (proxied && this.#proxyPod && request.method === "GET")
-      return this.#proxy(proxied, this.#proxyPod, request);
+    if (proxied && this.#pods && request.method === "GET") return this.#proxy(proxied, this.#pods, request);
     const path = parseResourcePath(pathname);
     if (!path) throw refusals.notServed();
     if (request.method !== "GET") return writeObject(this.#api, path, request);
+    if (path.type.kind === "Pod" && path.subresource === "log" && this.#pods)
+      return this.#log(path, this.#pods, request);
     return path.name === undefined ? this.#collection(path, request) : this.#object(path, request);
   }
 
   async #proxy(
     { namespace = "", name = "", port = "", rest = "/" }: Readonly<Record<string, string>>,
-    proxyPod: PodProxy,
+    pods: PodAccess,
     request: ApiRequest,
   ): Promise<ApiAnswer> {
     await this.#api.get<KubeObject>({ apiVersion: "v1", kind: "Pod", namespace, name }, request);
-    return proxyPod({ namespace, name, port: Number(port) }, `${rest}${request.url.search}`, request.signal);
+    return pods.proxy(
+      { namespace, name, port: Number(port) },
+      `${rest}${request.url.search}`,
+      request.signal,
+    );
+  }
+
+  async #log(
+    { namespace = "", name = "" }: ResourcePath,
+    pods: PodAccess,
+    request: ApiRequest,
+  ): Promise<ApiAnswer> {
+    await this.#api.get<KubeObject>({ apiVersion: "v1", kind: "Pod", namespace, name }, request);
+    const { container, follow, tailLines } = Object.fromEntries(request.url.searchParams);
+    const query = { follow: follow === "true", ...(tailLines && { tailLines: Number(tailLines) }) };
+    if (!pods.log) throw refusals.notServed();
+    return { status: 200, lines: pods.log({ namespace, name }, container, query, request.signal) };
   }
 
   async #object(

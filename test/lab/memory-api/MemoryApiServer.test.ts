@@ -97,7 +97,7 @@ describe("MemoryApiServer", async () => {
     await api.create({ ...pod, spec: { containers: [{ name: "core", image: "core" }] } }, eachCall);
     const proxying = await MemoryApiServer.start({
       api,
-      proxyPod: async (asked, path) => ({ status: 200, document: { ...asked, path } }),
+      pods: { proxy: async (asked, path) => ({ status: 200, document: { ...asked, path } }) },
     });
     const { headers: admin } = await proxying.adminConnection.credentials();
     const { promise, resolve } = Promise.withResolvers<string>();

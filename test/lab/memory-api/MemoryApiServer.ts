@@ -1,5 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
+import type { IncomingMessage } from "node:http";
 import {
   createSecureServer,
   type Http2SecureServer,
@@ -14,10 +15,12 @@ import { systemClock } from "../../../lib/runtime/Clock.ts";
 import { issueAuthority, issueLeaf } from "../../../webhook/tls/CertificateAuthority.ts";
 import { tokenConnection } from "../tokenConnection.ts";
 import { kubeconfigText } from "../stage/kubeconfigText.ts";
-import type { ApiAnswer, PodProxy } from "./ApiRequest.ts";
+import type { ApiAnswer } from "./ApiRequest.ts";
 import { ApiRoutes } from "./ApiRoutes.ts";
 import type { MemoryApi } from "./MemoryApi.ts";
+import type { PodAccess } from "./PodAccess.ts";
 import { refusals } from "./refusals.ts";
+import { servePortForward } from "./servePortForward.ts";
 import { statusDocument } from "./watchLines.ts";
 
 /**
@@ -39,11 +42,11 @@ export class MemoryApiServer {
     readonly api: MemoryApi;
     readonly server: Http2SecureServer;
     readonly ca: string;
-    readonly proxyPod: PodProxy | undefined;
+    readonly pods: PodAccess | undefined;
   }) {
-    const { api, server, ca, proxyPod } = options;
+    const { api, server, ca, pods } = options;
     this.#api = api;
-    this.#routes = new ApiRoutes(api, proxyPod);
+    this.#routes = new ApiRoutes(api, pods);
     this.#server = server;
     this.#adminToken = randomBytes(32).toString("base64url");
     this.ca = ca;
@@ -54,19 +57,25 @@ export class MemoryApiServer {
       socket.on("close", () => this.#sockets.delete(socket));
     });
     server.on("request", (request, response) => void this.#serve(request, response));
+    if (pods)
+      server.on("upgrade", (request: IncomingMessage, socket: Socket) => {
+        socket.on("error", () => socket.destroy());
+        if (this.#knows(request.headers.authorization ?? "")) servePortForward(pods, request, socket);
+        else socket.end("HTTP/1.1 401 Unauthorized\r\n\r\n");
+      });
   }
 
   /**
    * Starts the server with a new certificate that is valid for a week, and resolves once it accepts connections.
-   * `proxyPod` handles requests to pods' HTTP servers. Without it, that subresource is not served.
+   * Without `pods`, the subresources proxy, log and portforward are not served.
    */
   static async start({
     api,
-    proxyPod,
+    pods,
     host = "127.0.0.1",
   }: {
     readonly api: MemoryApi;
-    readonly proxyPod?: PodProxy;
+    readonly pods?: PodAccess;
     /** An IPv4 address to listen on instead of loopback, inside a private network namespace. */
     readonly host?: string;
   }): Promise<MemoryApiServer> {
@@ -81,12 +90,12 @@ export class MemoryApiServer {
     });
     server.listen(0, host);
     await once(server, "listening");
-    return new MemoryApiServer({ api, server, ca: authority.certificate, proxyPod });
+    return new MemoryApiServer({ api, server, ca: authority.certificate, pods });
   }
 
-  /** The text of a kubeconfig for this user. */
-  kubeconfig(_user: "admin"): string {
-    return kubeconfigText({ url: this.url, ca: this.ca, token: this.#adminToken });
+  /** The text of a kubeconfig for this user. `name` is that of its cluster and context. */
+  kubeconfig(_user: "admin", name?: string): string {
+    return kubeconfigText({ name, url: this.url, ca: this.ca, token: this.#adminToken });
   }
 
   /** A connection with administrator access. */

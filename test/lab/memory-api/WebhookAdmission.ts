@@ -29,7 +29,11 @@ export interface Admission {
 /** The supported fields of a webhook in a MutatingWebhookConfiguration. */
 interface MutatingWebhook {
   readonly name: string;
-  readonly clientConfig: { readonly url?: string; readonly caBundle?: string };
+  readonly clientConfig: {
+    readonly url?: string;
+    readonly service?: { readonly namespace: string; readonly name: string; readonly path?: string };
+    readonly caBundle?: string;
+  };
   readonly rules?: readonly {
     readonly apiGroups?: readonly string[];
     readonly apiVersions?: readonly string[];
@@ -79,11 +83,10 @@ interface AdmissionResponse {
 
 /** Sends an AdmissionReview over HTTPS, trusting only the webhook's caBundle. Rejects without a usable response. */
 async function postReview(
-  { clientConfig }: MutatingWebhook,
+  { url, caBundle }: { readonly url: string | undefined; readonly caBundle?: string },
   review: { readonly request: { readonly uid: string } },
   signal: AbortSignal,
 ): Promise<AdmissionResponse> {
-  const { url, caBundle } = clientConfig;
   if (url === undefined) throw new Error("no endpoints available for service: none can be reached from here");
   const ca = caBundle === undefined ? {} : { ca: Buffer.from(caBundle, "base64") };
   const answer = await post(url, ca, JSON.stringify(review), signal);
@@ -123,14 +126,16 @@ const pods = { group: "", version: "v1", resource: "pods" };
 const podKind = { group: "", version: "v1", kind: "Pod" };
 
 /**
- * Calls each mutating webhook once at its `clientConfig.url`, in name order. A webhook behind a Service is unreachable
- * from here, so its failurePolicy applies. Ignores matchConditions and reinvocationPolicy, and drops warnings. Does
- * nothing if no webhook matches the pod.
+ * Calls each mutating webhook once in name order. `services` has the port on 127.0.0.1 of each Service, by
+ * `namespace/name`; any other Service is unreachable, so the failurePolicy applies. Ignores matchConditions and
+ * reinvocationPolicy, and drops warnings. Does nothing if no webhook matches the pod.
  */
 export class WebhookAdmission implements Admission {
   readonly #clock: Clock;
+  readonly #services: ReadonlyMap<string, number>;
 
-  constructor(clock: Clock) {
+  constructor(clock: Clock, services: ReadonlyMap<string, number> = new Map()) {
+    this.#services = services;
     this.#clock = clock;
   }
 
@@ -159,13 +164,18 @@ export class WebhookAdmission implements Admission {
     }
   }
 
+  #urlOf({ clientConfig: { service, url } }: MutatingWebhook): string | undefined {
+    const port = service && this.#services.get(`${service.namespace}/${service.name}`);
+    return port === undefined ? url : `https://127.0.0.1:${port}${service?.path ?? "/"}`;
+  }
+
   /** Returns undefined if the call failed and the failurePolicy ignores failures. */
   async #ask(webhook: MutatingWebhook, request: AdmissionRequest): Promise<AdmissionResponse | undefined> {
     const { timeoutSeconds = defaultTimeout, failurePolicy = "Fail", name } = webhook;
     const { signal } = request;
     try {
       return await withDeadline(this.#clock, timeoutSeconds * 1000, signal, (ending) =>
-        postReview(webhook, reviewOf(request), ending),
+        postReview({ ...webhook.clientConfig, url: this.#urlOf(webhook) }, reviewOf(request), ending),
       );
     } catch (error) {
       signal.throwIfAborted();

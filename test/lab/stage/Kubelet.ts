@@ -6,7 +6,7 @@ import { Reflector } from "../../../lib/kube/reflector/Reflector.ts";
 import { systemClock } from "../../../lib/runtime/Clock.ts";
 import { Notifier } from "../../../lib/runtime/Notifier.ts";
 import { systemRandom } from "../../../lib/runtime/Random.ts";
-import { kubeconfigText } from "./kubeconfigText.ts";
+import { kubeconfigText, tokenSeconds } from "./kubeconfigText.ts";
 import {
   type LogLine,
   ManagedProcess,
@@ -24,6 +24,7 @@ interface EnvironmentVariable {
 
 interface Container {
   readonly name: string;
+  readonly image?: string;
   readonly env?: readonly EnvironmentVariable[];
 }
 
@@ -36,6 +37,10 @@ export interface Pod extends KubeObject {
   };
 }
 
+function agentOf({ spec }: Pod): Container | undefined {
+  return [...(spec.initContainers ?? []), ...spec.containers].find(({ name }) => name === names.container);
+}
+
 /** One agent that runs in place of its container. */
 export class RunningAgent {
   readonly pod: Pod;
@@ -44,6 +49,9 @@ export class RunningAgent {
   readonly healthPort: number;
   readonly #start: (circumstances?: ProcessCircumstances) => ManagedProcess;
   process: ManagedProcess;
+  /** What its container was started from. */
+  image: string | undefined;
+  restarts = 0;
 
   constructor(options: {
     readonly pod: Pod;
@@ -58,6 +66,7 @@ export class RunningAgent {
     this.mount = mount;
     this.healthPort = healthPort;
     this.#start = start;
+    this.image = agentOf(pod)?.image;
     this.process = start();
   }
 
@@ -67,6 +76,7 @@ export class RunningAgent {
 
   /** As the kubelet does after a crash: the same pod, a new container. */
   restart(circumstances?: ProcessCircumstances): void {
+    this.restarts += 1;
     this.process = this.#start(circumstances);
   }
 
@@ -116,22 +126,31 @@ export class Kubelet {
   async #syncForever(signal: AbortSignal): Promise<void> {
     for (;;) {
       await this.#changed.wait(systemClock, 60_000, signal);
+      // First, because a pod's successor uses the same ports.
+      for (const [uid, agent] of this.agents) {
+        const pod = this.#pods.items().get(`${agent.pod.metadata.namespace}/${agent.name}`);
+        if (pod?.metadata.uid === uid) await this.#followImage(agent, agentOf(pod)?.image);
+        else {
+          this.agents.delete(uid);
+          this.#lists.delete(agent.mount);
+          await agent.process.stop();
+        }
+      }
       for (const pod of this.#pods.items().values()) {
         if (!this.agents.has(pod.metadata.uid ?? "")) await this.#start(pod, signal);
-      }
-      for (const [uid, agent] of this.agents) {
-        const key = `${agent.pod.metadata.namespace}/${agent.name}`;
-        if (this.#pods.items().get(key)?.metadata.uid === uid) continue;
-        this.agents.delete(uid);
-        this.#lists.delete(agent.mount);
-        await agent.process.stop();
       }
     }
   }
 
+  async #followImage(agent: RunningAgent, image: string | undefined): Promise<void> {
+    if (!this.#options.followsImages || image === agent.image) return;
+    await agent.process.stop();
+    agent.image = image;
+    agent.restart();
+  }
+
   async #start(pod: Pod, signal: AbortSignal): Promise<void> {
-    const containers = [...(pod.spec.initContainers ?? []), ...pod.spec.containers];
-    const container = containers.find((candidate) => candidate.name === names.container);
+    const container = agentOf(pod);
     if (!container) return;
     const { namespace = "", name = "", uid = "" } = pod.metadata;
     const directory = join(this.#options.directory, namespace, name);
@@ -139,7 +158,7 @@ export class Kubelet {
     await mkdir(mount.directory, { recursive: true });
     const { token } = await this.#options.api.createToken(
       { namespace, name: pod.spec.serviceAccountName ?? "default" },
-      { boundPod: { name, uid }, expirationSeconds: 3600 },
+      { boundPod: { name, uid }, expirationSeconds: tokenSeconds },
       { signal },
     );
     await writeFile(join(directory, "token"), token);
@@ -198,6 +217,8 @@ interface KubeletOptions extends MountedListsOptions {
   /** The agent's bundle. */
   readonly program: string;
   readonly directory: string;
+  /** Restarts `program` when the image of an agent changes. */
+  readonly followsImages?: boolean;
   readonly podIp: (pod: string) => string;
   readonly onLine?: (pod: string, line: LogLine) => void;
 }

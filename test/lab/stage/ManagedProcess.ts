@@ -1,5 +1,6 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { closeSync, createWriteStream, openSync } from "node:fs";
+import { constants } from "node:os";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import { loopbackOnly } from "./loopbackOnly.ts";
@@ -127,6 +128,12 @@ export class ManagedProcess {
 
   get alive(): boolean {
     return this.#child.exitCode === null && this.#child.signalCode === null;
+  }
+
+  /** As a container runtime reports it: 128 and the number of a signal that ended the process. Null while it runs. */
+  get exitCode(): number | null {
+    const { exitCode, signalCode } = this.#child;
+    return signalCode === null ? exitCode : 128 + constants.signals[signalCode];
   }
 
   kill(signal: NodeJS.Signals): void {

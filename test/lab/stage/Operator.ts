@@ -41,6 +41,8 @@ export interface PodPlace {
   readonly peerPort: number;
   readonly coreHttpPort: number;
   readonly healthPort: number;
+  /** Starts or stops the pod's Core, unless that is done. */
+  readonly runCore: (isWanted: boolean) => Promise<void>;
 }
 
 /** The labels of a workload's pod, and the name of its Core's container. */
@@ -73,7 +75,8 @@ function sliceName(service: Service, pod: string): string {
 /**
  * Plays the parts of a cluster that turn a StellarNode into a running validator: the operator, which makes a pod but no
  * Service (Stellar-K8s 7397825, reconciler.rs, apply_stellar_node), and the endpoint slice controller. A suspended node
- * has neither pod nor endpoints. With the kind StatefulSet, it makes the first pod of each StatefulSet instead.
+ * has neither pod, Core nor endpoints, and a deleted pod is replaced. With the kind StatefulSet, it makes the first pod
+ * of each StatefulSet instead.
  */
 export class Operator {
   readonly #api: KubeApi;
@@ -81,8 +84,10 @@ export class Operator {
   readonly #namespace: string;
   readonly #place: (namespace: string, pod: string) => Promise<PodPlace>;
   readonly #places = new Map<string, PodPlace>();
+  readonly #created = new Set<string>();
   readonly #nodes: Reflector<Workload>;
   readonly #services: Reflector<Service>;
+  readonly #pods: Reflector<Pod>;
   readonly #changed = new Notifier();
 
   constructor(options: {
@@ -109,16 +114,21 @@ export class Operator {
       });
     this.#nodes = follow(apiVersions[options.kind], options.kind);
     this.#services = follow("v1", "Service");
+    this.#pods = follow("v1", "Pod");
   }
 
   async run(signal: AbortSignal): Promise<void> {
-    await Promise.all([this.#nodes.run(signal), this.#services.run(signal), this.#reconcileForever(signal)]);
+    const watches = [this.#nodes, this.#services, this.#pods].map((reflector) => reflector.run(signal));
+    await Promise.all([...watches, this.#reconcileForever(signal)]);
   }
 
   async #reconcileForever(signal: AbortSignal): Promise<void> {
     for (;;) {
       await this.#changed.wait(systemClock, 60_000, signal);
       for (const node of this.#nodes.items().values()) await this.#reconcile(node, signal);
+      const wanted = new Set([...this.#nodes.items().values()].map(({ metadata }) => `${metadata.name}-0`));
+      for (const [pod, place] of this.#places)
+        if (!wanted.has(pod)) await this.#removePod(pod, place, signal);
     }
   }
 
@@ -127,13 +137,9 @@ export class Operator {
     const pod = `${name}-0`;
     const place = this.#places.get(pod) ?? (await this.#place(this.#namespace, pod));
     this.#places.set(pod, place);
-    if ("suspended" in node.spec && node.spec.suspended) {
-      await this.#remove("v1", "Pod", pod, signal);
-      for (const service of this.#services.items().values())
-        await this.#remove("discovery.k8s.io/v1", "EndpointSlice", sliceName(service, pod), signal);
-      return;
-    }
-    const { metadata } = await this.#createPod(node, pod, place, signal);
+    if ("suspended" in node.spec && node.spec.suspended) return this.#removePod(pod, place, signal);
+    const { metadata } =
+      (await this.#findPod(pod, signal)) ?? (await this.#replacePod(node, pod, place, signal));
     for (const service of this.#services.items().values())
       if (
         service.spec?.selector &&
@@ -142,13 +148,36 @@ export class Operator {
         await this.#createSlice(service, metadata, place, signal);
   }
 
-  async #createPod(node: Workload, pod: string, place: PodPlace, signal: AbortSignal): Promise<Pod> {
-    const reference = { apiVersion: "v1", kind: "Pod", namespace: this.#namespace, name: pod };
+  async #removePod(pod: string, place: PodPlace, signal: AbortSignal): Promise<void> {
+    await this.#remove("v1", "Pod", pod, signal);
+    for (const service of this.#services.items().values())
+      await this.#remove("discovery.k8s.io/v1", "EndpointSlice", sliceName(service, pod), signal);
+    if (this.#created.delete(pod)) await place.runCore(false);
+  }
+
+  /** Undefined if the pod does not exist or is terminating. */
+  async #findPod(name: string, signal: AbortSignal): Promise<Pod | undefined> {
     try {
-      return await this.#api.get<Pod>(reference, { signal });
+      const pod = await this.#api.get<Pod>(
+        { apiVersion: "v1", kind: "Pod", namespace: this.#namespace, name },
+        { signal },
+      );
+      return pod.metadata.deletionTimestamp === undefined ? pod : undefined;
     } catch (error) {
-      if (!(error instanceof ApiError && error.status === 404)) throw error;
+      if (error instanceof ApiError && error.status === 404) return undefined;
+      throw error;
     }
+  }
+
+  async #replacePod(node: Workload, pod: string, place: PodPlace, signal: AbortSignal): Promise<Pod> {
+    if (this.#created.has(pod)) await this.#removePod(pod, place, signal);
+    await place.runCore(true);
+    this.#created.add(pod);
+    const {
+      apiVersion,
+      kind,
+      metadata: { name = "", uid = "" },
+    } = node;
     const { podLabels, container } = templateOf(node);
     return this.#api.create<Pod>(
       {
@@ -158,6 +187,7 @@ export class Operator {
           namespace: this.#namespace,
           name: pod,
           labels: podLabels,
+          ownerReferences: [{ apiVersion, kind, name, uid, controller: true }],
           annotations: {
             "peer-discovery.stellar.org/core-http-port": String(place.coreHttpPort),
             "peer-discovery.stellar.org/core-peer-port": String(place.peerPort),

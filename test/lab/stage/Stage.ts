@@ -4,11 +4,13 @@ import { labels, names } from "../../../lib/contract/names.ts";
 import { ApiError } from "../../../lib/kube/ApiError.ts";
 import type { KubeApi } from "../../../lib/kube/KubeApi.ts";
 import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
+import { systemClock } from "../../../lib/runtime/Clock.ts";
 import { eventually, longPatience, patience } from "../eventually.ts";
 import { peersObjects } from "../peersObjects.ts";
 import { Balancer } from "./Balancer.ts";
 import { freePort } from "./freePort.ts";
 import { Kubelet, type Pod, type RunningAgent } from "./Kubelet.ts";
+import { type LocalNode, type LocalPod, nodePeriod } from "./LocalNode.ts";
 import type { LogLine } from "./ManagedProcess.ts";
 import { Operator, type PodPlace, type WorkloadKind } from "./Operator.ts";
 import type { Plane } from "./planes.ts";
@@ -17,6 +19,8 @@ import { TcpProxy } from "./TcpProxy.ts";
 import { WebhookReplica } from "./WebhookReplica.ts";
 
 const node = "node-1";
+
+const deployment = { namespace: names.namespace, name: names.manager };
 
 interface ConfigMap extends KubeObject {
   readonly data?: Readonly<Record<string, string>>;
@@ -60,6 +64,8 @@ export class Stage<Core extends StageCore = StageCore> {
   readonly #options: StageOptions<Core>;
   readonly #ending = new AbortController();
   readonly #loops: Promise<unknown>[] = [];
+  /** By pod: whether its Core is to run, and the last start or stop. */
+  readonly #running = new Map<string, { readonly isWanted: boolean; readonly done: Promise<void> }>();
   #balancer: Balancer | undefined;
 
   protected constructor(options: StageOptions<Core>) {
@@ -75,6 +81,7 @@ export class Stage<Core extends StageCore = StageCore> {
       program: join(dist, "agent.js"),
       directory,
       syncDelay: 1_000,
+      followsImages: true,
       podIp: (pod) => this.core(pod).address.split(":")[0] ?? "",
       ...(onLine && { onLine }),
     });
@@ -93,7 +100,8 @@ export class Stage<Core extends StageCore = StageCore> {
       await mkdir(directory, { recursive: true });
       await plane.installChart(names.namespace);
       this.#balancer = await Balancer.open();
-      if (plane.injection === "webhook")
+      if (plane.node) await this.#joinNode(plane.node, this.#balancer.port, replicas.length);
+      else if (plane.injection === "webhook")
         await WebhookReplica.call(plane, "stellar-peer-discovery", this.#balancer.port);
       for (const pod of replicas) await this.startWebhook(pod);
       await eventually("the webhook is ready", longPatience, async () => {
@@ -125,6 +133,7 @@ export class Stage<Core extends StageCore = StageCore> {
       ...(onLine && { onLine: (line: LogLine) => onLine(pod, line) }),
     });
     this.webhooks.set(pod, replica);
+    await plane.node?.createReplica(deployment, pod, this.signal);
     if (this.#balancer) this.#balancer.backends = [...this.webhooks.values()].map(({ port }) => port);
   }
 
@@ -157,8 +166,7 @@ export class Stage<Core extends StageCore = StageCore> {
   async suspend(name: string, suspended: boolean): Promise<void> {
     const node = { apiVersion: "stellar.org/v1alpha1", kind: "StellarNode", namespace: this.namespace };
     await this.api.patch({ ...node, name }, { type: "merge", body: { spec: { suspended } } }, this);
-    const core = this.core(`${name}-0`);
-    await (suspended ? core.stop() : core.start());
+    await this.#runCore(`${name}-0`, !suspended);
   }
 
   /** The connections of all agents, not of the webhook. */
@@ -244,7 +252,57 @@ export class Stage<Core extends StageCore = StageCore> {
     const core = await this.#options.cores.make(pod);
     this.cores.set(pod, core);
     const [ip = "", peerPort] = core.address.split(":");
-    return { ip, peerPort: Number(peerPort), coreHttpPort: core.port, healthPort: await freePort() };
+    const runCore = (isWanted: boolean): Promise<void> => this.#runCore(pod, isWanted);
+    return { ip, peerPort: Number(peerPort), coreHttpPort: core.port, healthPort: await freePort(), runCore };
+  }
+
+  /** Both `suspend` and the operator call this, in either order. A Core runs when it is made. */
+  #runCore(pod: string, isWanted: boolean): Promise<void> {
+    const last = this.#running.get(pod) ?? { isWanted: true, done: Promise.resolve() };
+    if (last.isWanted === isWanted) return last.done;
+    const core = this.core(pod);
+    const done = last.done.then(() => (isWanted ? core.start() : core.stop()));
+    this.#running.set(pod, { isWanted, done });
+    return done;
+  }
+
+  /** Shows the API server this stage's processes as pods, and its webhook as the Service and the Deployment. */
+  async #joinNode(local: LocalNode, webhookPort: number, replicas: number): Promise<void> {
+    local.services.set(`${deployment.namespace}/${deployment.name}`, webhookPort);
+    local.pods = () => this.#localPods();
+    const reference = { apiVersion: "apps/v1", kind: "Deployment", ...deployment };
+    await this.api.patch(reference, { type: "merge", body: { spec: { replicas } } }, this);
+    const report = async (): Promise<never> => {
+      for (;;) {
+        await local.report(deployment, this.signal);
+        await systemClock.sleep(nodePeriod, this.signal);
+      }
+    };
+    this.#loops.push(report().catch((error: unknown) => this.#onLoopEnd(error)));
+  }
+
+  #localPods(): readonly LocalPod[] {
+    const webhooks = [...this.webhooks].map(([name, { probeUrl, process }], index) => {
+      const ports = new Map([[8080, Number(new URL(probeUrl).port)]]);
+      const container = { container: "webhook", image: undefined, process, restarts: 0 };
+      return { namespace: names.namespace, name, ip: `10.244.1.${index + 1}`, ports, ...container };
+    });
+    const validators = this.agents().map(({ healthPort, image, name, process, restarts }) => {
+      const { address, port } = this.core(name);
+      const [ip = ""] = address.split(":");
+      const ports = new Map([healthPort, port].map((one) => [one, one]));
+      return {
+        namespace: this.namespace,
+        name,
+        ip,
+        ports,
+        container: names.container,
+        image,
+        process,
+        restarts,
+      };
+    });
+    return [...webhooks, ...validators];
   }
 
   #onLoopEnd(error: unknown): void {

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import type { KubeApi } from "../../../lib/kube/KubeApi.ts";
 import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
 import { freePort } from "./freePort.ts";
-import { kubeconfigText } from "./kubeconfigText.ts";
+import { kubeconfigText, tokenSeconds } from "./kubeconfigText.ts";
 import { type LogLine, ManagedProcess, type ProcessCircumstances } from "./ManagedProcess.ts";
 import type { Plane } from "./planes.ts";
 
@@ -69,7 +69,11 @@ export async function prepareWebhook(place: WebhookPlace) {
   const own = { namespace, name: fullname, pod };
   const { environment, serviceAccountName: name } = await readDeployedEnvironment(plane.api, own);
   const call = { signal: AbortSignal.timeout(30_000) };
-  const { token } = await plane.api.createToken({ namespace, name }, { expirationSeconds: 3600 }, call);
+  const { token } = await plane.api.createToken(
+    { namespace, name },
+    { expirationSeconds: tokenSeconds },
+    call,
+  );
   const kubeconfig = join(directory, `${pod}.kubeconfig`);
   await writeFile(kubeconfig, kubeconfigText({ url, ca: plane.ca, token }));
   const [port, healthPort] = [await freePort(), await freePort()];

@@ -4,14 +4,17 @@ export function kubeconfigText(options: {
   readonly ca: string;
   readonly tokenFile?: string;
   readonly token?: string;
+  /** Of the cluster and the context. */
+  readonly name?: string | undefined;
 }): string {
   const user = options.tokenFile === undefined ? { token: options.token } : { tokenFile: options.tokenFile };
+  const [cluster, context] = [options.name ?? "cluster", options.name ?? "context"];
   return JSON.stringify({
     apiVersion: "v1",
     kind: "Config",
     clusters: [
       {
-        name: "cluster",
+        name: cluster,
         cluster: {
           server: options.url,
           "certificate-authority-data": Buffer.from(options.ca).toString("base64"),
@@ -19,7 +22,10 @@ export function kubeconfigText(options: {
       },
     ],
     users: [{ name: "user", user }],
-    contexts: [{ name: "context", context: { cluster: "cluster", user: "user" } }],
-    "current-context": "context",
+    contexts: [{ name: context, context: { cluster, user: "user" } }],
+    "current-context": context,
   });
 }
+
+/** The lifetime of a process's token. Nothing renews it, and the demo may run all day. */
+export const tokenSeconds = 24 * 3600;

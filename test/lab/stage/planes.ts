@@ -2,16 +2,16 @@ import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseAllDocuments } from "yaml";
-import { ApiError } from "../../../lib/kube/ApiError.ts";
 import { HttpKubeApi } from "../../../lib/kube/http/HttpKubeApi.ts";
 import type { KubeApi } from "../../../lib/kube/KubeApi.ts";
 import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
 import { systemClock } from "../../../lib/runtime/Clock.ts";
 import { type RunningControlPlane, runTool } from "../../control-plane/startControlPlane.ts";
-import type { PodProxy } from "../memory-api/ApiRequest.ts";
 import { MemoryApi } from "../memory-api/MemoryApi.ts";
 import { MemoryApiServer } from "../memory-api/MemoryApiServer.ts";
+import { WebhookAdmission } from "../memory-api/WebhookAdmission.ts";
 import { tokenConnection } from "../tokenConnection.ts";
+import { LocalNode } from "./LocalNode.ts";
 
 /** A control plane to run the main job on: the in-memory server or a real kube-apiserver. */
 export interface Plane {
@@ -27,6 +27,8 @@ export interface Plane {
   readonly kubeconfig: string;
   /** The folder with kubectl and helm, if any. */
   readonly tools?: string;
+  /** Absent if the API server can't reach the processes of this machine as pods. */
+  readonly node?: LocalNode;
   /** Creates the chart's objects in this namespace, as `helm install` does. */
   readonly installChart: (namespace: string) => Promise<void>;
   readonly close: () => Promise<void>;
@@ -91,28 +93,13 @@ export class RealPlane implements Plane {
   }
 }
 
-/** On a Stage the containers of pods are processes of this machine, and listen on its loopback interface. */
-const loopbackPodProxy: PodProxy = async ({ name, port }, path, signal) => {
-  try {
-    const response = await fetch(`http://127.0.0.1:${port}${path}`, { signal });
-    const text = await response.text();
-    const json = response.headers.get("content-type")?.includes("json") ?? false;
-    return { status: response.status, document: json ? (JSON.parse(text) as unknown) : text };
-  } catch (error) {
-    const cause = error instanceof Error ? error.message : String(error);
-    throw new ApiError({
-      status: 503,
-      reason: "ServiceUnavailable",
-      message: `error trying to reach pod ${name}: ${cause}`,
-    });
-  }
-};
-
 interface MemoryPlaneOptions {
   /** File of the chart's objects. */
   readonly rendered: string;
   /** For the kubeconfig. */
   readonly directory: string;
+  /** Of the kubeconfig's cluster and context. */
+  readonly name?: string;
   /** Tells several servers apart. */
   readonly server?: number;
   /** Changes the chart's objects before anything runs. */
@@ -127,11 +114,13 @@ export class MemoryPlane implements Plane {
   readonly url: string;
   readonly ca: string;
   readonly kubeconfig: string;
+  readonly node: LocalNode;
   readonly #server: MemoryApiServer;
   readonly #options: MemoryPlaneOptions;
 
   private constructor(
     api: KubeApi,
+    node: LocalNode,
     server: MemoryApiServer,
     kubeconfig: string,
     options: MemoryPlaneOptions,
@@ -140,17 +129,21 @@ export class MemoryPlane implements Plane {
     this.url = server.url;
     this.ca = server.ca;
     this.kubeconfig = kubeconfig;
+    this.node = node;
     this.#server = server;
     this.#options = options;
   }
 
   static async open(options: MemoryPlaneOptions): Promise<MemoryPlane> {
     const { server: number = 0 } = options;
-    const api = new MemoryApi({ clock: systemClock, server: number });
-    const server = await MemoryApiServer.start({ api, proxyPod: loopbackPodProxy });
+    const services = new Map<string, number>();
+    const admission = new WebhookAdmission(systemClock, services);
+    const api = new MemoryApi({ clock: systemClock, server: number, admission });
+    const node = new LocalNode(api, services);
+    const server = await MemoryApiServer.start({ api, pods: node });
     const kubeconfig = join(options.directory, "kubeconfig");
-    await writeFile(kubeconfig, server.kubeconfig("admin"), { mode: 0o600 });
-    return new MemoryPlane(api, server, kubeconfig, options);
+    await writeFile(kubeconfig, server.kubeconfig("admin", options.name), { mode: 0o600 });
+    return new MemoryPlane(api, node, server, kubeconfig, options);
   }
 
   async installChart(namespace: string): Promise<void> {

@@ -77,9 +77,11 @@ export async function measureCli({ rounds }: { readonly rounds: number }): Promi
   let asked = 0;
   const server = await MemoryApiServer.start({
     api,
-    proxyPod: () => {
-      asked += 1;
-      return Promise.resolve({ status: 200, document });
+    pods: {
+      proxy: () => {
+        asked += 1;
+        return Promise.resolve({ status: 200, document });
+      },
     },
   });
   const directory = await mkdtemp(join(tmpdir(), "bench-cli-"));
