@@ -50,6 +50,10 @@ function readWait(given: string | undefined): number {
   return duration;
 }
 
+function count(number: number, noun: string): string {
+  return `${number} ${noun}${number === 1 ? "" : "s"}`;
+}
+
 async function checkInstalled(
   { api }: Cluster,
   namespace: string | undefined,
@@ -58,7 +62,11 @@ async function checkInstalled(
 ): Promise<readonly Check[]> {
   const status = assessStatus(await observeStatus(api, { clock: systemClock, namespace, search, signal }));
   const { webhooks, list, agents } = status;
-  const seen = `${webhooks.length} webhooks, ${list?.peers ?? 0} listed validators, ${agents.length} agents`;
+  const seen = [
+    count(webhooks.length, "webhook"),
+    count(list?.peers ?? 0, "listed validator"),
+    count(agents.length, "agent"),
+  ].join(", ");
   return [{ name: seen, findings: status.findings }];
 }
 

@@ -48,7 +48,10 @@ export class ClusterClient extends HttpKubeApi {
   readonly #connection: KubeConnection;
   readonly #clock: Clock;
 
-  constructor({ connection }: ClusterAccess, { clock = systemClock, ...options }: ClientOptions = {}) {
+  constructor(
+    { connection }: Omit<ClusterAccess, "names">,
+    { clock = systemClock, ...options }: ClientOptions = {},
+  ) {
     const userAgent = `kubectl-stellar-peers/${version}`;
     super({ ...options, clock, connection, retryBudget, userAgent });
     this.#connection = connection;

@@ -4,7 +4,7 @@ import { describeDropped } from "../../lib/kube/ObjectFilter.ts";
 import type { Terminal } from "../Command.ts";
 import { visibleLine } from "../visibleText.ts";
 import { type ClientOptions, ClusterClient } from "./ClusterClient.ts";
-import { type ClusterChoice, readKubeconfig } from "./readKubeconfig.ts";
+import { type ClusterAccess, type ClusterChoice, readKubeconfig } from "./readKubeconfig.ts";
 
 /** The API calls that commands use, so that tests can fake them. */
 export type ClusterApi = Pick<
@@ -18,6 +18,7 @@ export interface Cluster {
   readonly namespace: string;
   /** The kubeconfig's cluster entry. */
   readonly server: KubeconfigCluster | null;
+  readonly names: ClusterAccess["names"];
 }
 
 /** Options of every command that connects to a cluster. They mean the same as in kubectl. */
@@ -61,5 +62,6 @@ export function openCluster(choice: ClusterChoice, terminal: Terminal): Cluster 
   const access = readKubeconfig(choice, terminal.environment, terminal.answers);
   const server = access.config.getCurrentCluster();
   if (!server?.caData && !server?.caFile) trustSystem();
-  return { api: new ClusterClient(access, remarks(terminal)), namespace: access.namespace, server };
+  const { names, namespace } = access;
+  return { api: new ClusterClient(access, remarks(terminal)), namespace, server, names };
 }

@@ -30,6 +30,8 @@ export interface ClusterAccess {
   readonly config: KubeConfig;
   readonly namespace: string;
   readonly connection: KubeConnection;
+  /** As the kubeconfig has them. */
+  readonly names: { readonly context: string; readonly cluster: string };
 }
 
 /** A user, including the fields that client-node drops. */
@@ -247,5 +249,6 @@ export function readKubeconfig(
   if (plugin) config.addAuthenticator(plugin);
   const headers = config.getCurrentUser()?.impersonateUser ? impersonation : {};
   const connection = connectWith(config, headers, () => plugin?.renew());
-  return { config, namespace: context.namespace || "default", connection };
+  const names = { context: context.name, cluster: cluster.name };
+  return { config, namespace: context.namespace || "default", connection, names };
 }

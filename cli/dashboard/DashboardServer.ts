@@ -1,7 +1,7 @@
 import { randomBytes, timingSafeEqual } from "node:crypto";
-import { once } from "node:events";
-import { type IncomingMessage, type Server, type ServerResponse, createServer } from "node:http";
 import type { AddressInfo } from "node:net";
+import type { default as Fastify, FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
+import { withoutSchemas } from "../../lib/runtime/serving/fastifyServer.ts";
 import type { Story } from "../page/Fleet.ts";
 import { type PageAssets, contentSecurityPolicy, renderPage, renderPageData } from "../report/renderPage.ts";
 import type { FleetWatch } from "./FleetWatch.ts";
@@ -37,8 +37,17 @@ function isSame(given: string, secret: string): boolean {
   return a.length === b.length && timingSafeEqual(a, b);
 }
 
-function refuse(response: ServerResponse, status: number, reason: string): void {
-  response.writeHead(status, { "content-type": "text/plain; charset=utf-8" }).end(`${reason}\n`);
+function refuse(reply: FastifyReply, status: number, reason: string): FastifyReply {
+  return reply.code(status).type("text/plain; charset=utf-8").send(`${reason}\n`);
+}
+
+function refuseAddress(reply: FastifyReply): FastifyReply {
+  return refuse(reply, 404, "use the address that the command printed");
+}
+
+interface SecretRoute {
+  readonly Params: { readonly secret: string };
+  readonly Querystring: { readonly pod?: unknown };
 }
 
 /**
@@ -47,12 +56,12 @@ function refuse(response: ServerResponse, status: number, reason: string): void 
  */
 export class DashboardServer {
   readonly #options: DashboardServerOptions;
-  readonly #server: Server;
+  readonly #server: FastifyInstance;
   readonly #secret = newSecret();
   readonly #invitations = new Set<string>();
   readonly #headers: Readonly<Record<string, string>>;
 
-  private constructor(options: DashboardServerOptions) {
+  private constructor(options: DashboardServerOptions, fastify: typeof Fastify) {
     this.#options = options;
     this.#headers = {
       "cache-control": "no-store",
@@ -62,19 +71,40 @@ export class DashboardServer {
       "referrer-policy": "no-referrer",
       "x-content-type-options": "nosniff",
     };
-    this.#server = createServer((request, response) => void this.#answer(request, response));
+    this.#server = fastify({
+      ...withoutSchemas,
+      logger: false,
+      forceCloseConnections: true,
+      // A URL that the router can't read skips the hooks.
+      frameworkErrors: (_error, request, reply) => void (this.#guard(request, reply) ?? refuseAddress(reply)),
+    });
+    this.#server.addHook("onRequest", async (request, reply) => this.#guard(request, reply));
+    this.#server.setNotFoundHandler(({ url }, reply) =>
+      isSame(url.split("/")[1] ?? "", this.#secret)
+        ? refuse(reply, 404, "there is no such page")
+        : refuseAddress(reply),
+    );
+    this.#server.get<SecretRoute>("/:secret", ({ params }, reply) =>
+      this.#invitations.delete(params.secret)
+        ? reply.redirect(`/${this.#secret}/`, 303)
+        : refuseAddress(reply),
+    );
+    this.#route("", (reply) => reply.type("text/html; charset=utf-8").send(renderPage(options.assets)));
+    this.#route("events", (reply) => this.#follow(reply));
+    this.#route("story", (reply, { pod }) => this.#story(reply, typeof pod === "string" ? pod : ""));
   }
 
   /** Resolves once the server is listening. Rejects with Node's error if the port can't be used. */
   static async start(options: DashboardServerOptions): Promise<DashboardServer> {
-    const dashboard = new DashboardServer(options);
-    dashboard.#server.listen(options.port, address);
-    await once(dashboard.#server, "listening");
+    // Loaded here, so that the other commands start without it.
+    const { default: fastify } = await import("fastify");
+    const dashboard = new DashboardServer(options, fastify);
+    await dashboard.#server.listen({ port: options.port, host: address });
     return dashboard;
   }
 
   get #origin(): string {
-    return `http://${address}:${(this.#server.address() as AddressInfo).port}`;
+    return `http://${address}:${(this.#server.server.address() as AddressInfo).port}`;
   }
 
   /** The page's secret URL. Show it only to the user. */
@@ -90,38 +120,27 @@ export class DashboardServer {
   }
 
   async close(): Promise<void> {
-    const closed = once(this.#server, "close");
-    this.#server.close();
-    this.#server.closeAllConnections();
-    await closed;
+    await this.#server.close();
   }
 
-  async #answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    for (const [name, value] of Object.entries(this.#headers)) response.setHeader(name, value);
-    const { headers, method, url = "" } = request;
+  /** Sets the headers of every response. Returns the reply if it has refused the request. */
+  #guard({ headers, method }: FastifyRequest, reply: FastifyReply): FastifyReply | undefined {
+    reply.raw.setHeaders(new Map(Object.entries(this.#headers)));
     const [host = ""] = (headers.host ?? "").split(":");
-    if (!ownHosts.has(host)) return refuse(response, 421, "this page is only available on localhost");
-    if (method !== "GET") return refuse(response, 405, "this page is read-only");
-    const { pathname = "", searchParams } = URL.parse(url, this.#origin) ?? {};
-    const [, secret = "", path] = pathname.split("/");
-    if (path === undefined && this.#invitations.delete(secret))
-      return void response.writeHead(303, { location: `/${this.#secret}/` }).end();
-    if (!isSame(secret, this.#secret))
-      return refuse(response, 404, "use the address that the command printed");
-    if (path === "") return this.#page(response);
-    if (path === "events") return this.#follow(response);
-    if (path === "story") return this.#story(response, searchParams?.get("pod") ?? "");
-    return refuse(response, 404, "there is no such page");
+    if (!ownHosts.has(host)) return refuse(reply, 421, "this page is only available on localhost");
+    return method === "GET" ? undefined : refuse(reply, 405, "this page is read-only");
   }
 
-  #page(response: ServerResponse): void {
-    response.setHeader("content-type", "text/html; charset=utf-8");
-    response.end(renderPage(this.#options.assets));
+  /** The secret is a parameter and not part of the route, so that it is compared in constant time. */
+  #route(path: string, answer: (reply: FastifyReply, query: SecretRoute["Querystring"]) => unknown): void {
+    this.#server.get<SecretRoute>(`/:secret/${path}`, ({ params, query }, reply) =>
+      isSame(params.secret, this.#secret) ? answer(reply, query) : refuseAddress(reply),
+    );
   }
 
   /** Server-sent events (HTML standard, 9.2). A page that stops reading, such as a frozen tab, misses some. */
-  #follow(response: ServerResponse): void {
-    response.writeHead(200, { "content-type": "text/event-stream" });
+  #follow(reply: FastifyReply): void {
+    const response = reply.hijack().raw.writeHead(200, { "content-type": "text/event-stream" });
     const send = (event: string, data: unknown): void => {
       if (response.writableLength < mostUnread)
         response.write(`event: ${event}\ndata: ${renderPageData(data)}\n\n`);
@@ -133,18 +152,17 @@ export class DashboardServer {
     response.on("close", stop);
   }
 
-  async #story(response: ServerResponse, pod: string): Promise<void> {
+  async #story(reply: FastifyReply, pod: string): Promise<FastifyReply> {
     const [, namespace, name] = podName.exec(pod) ?? [];
-    if (namespace === undefined || name === undefined)
-      return refuse(response, 400, "pod must be NAMESPACE/POD");
+    if (namespace === undefined || name === undefined) return refuse(reply, 400, "pod must be NAMESPACE/POD");
     const gone = new AbortController();
-    response.on("close", () => gone.abort());
+    reply.raw.on("close", () => gone.abort());
     try {
       const story = await this.#options.readStory({ namespace, name }, gone.signal);
-      response.setHeader("content-type", "application/json; charset=utf-8");
-      response.end(renderPageData(story));
+      reply.type("application/json; charset=utf-8").send(renderPageData(story));
     } catch (error) {
-      if (!gone.signal.aborted) refuse(response, 500, error instanceof Error ? error.message : String(error));
+      refuse(reply, 500, error instanceof Error ? error.message : String(error));
     }
+    return reply;
   }
 }

@@ -10,6 +10,7 @@ import { planFleet } from "../report/planFleet.ts";
 import { pageAssets } from "../report/renderPage.ts";
 import { CoreSearch } from "../status/CoreSearch.ts";
 import { observeStatus } from "../status/observeStatus.ts";
+import { visibleLine } from "../visibleText.ts";
 import { DashboardServer } from "./DashboardServer.ts";
 import { FleetWatch } from "./FleetWatch.ts";
 import { type PodName, observeStory } from "./observeStory.ts";
@@ -76,17 +77,19 @@ async function run(args: readonly string[], terminal: Terminal): Promise<number>
   if (positionals.length > 0) throw new UsageError(`${positionals.join(" ")}: use -n to specify a namespace`);
   const { namespace } = values;
   const port = readPort(values.port);
-  const { api } = openCluster(values, terminal);
+  const { api, names } = openCluster(values, terminal);
   const signal = terminal.interrupted();
   const search = new CoreSearch();
   const look = async (ended: AbortSignal) =>
-    planFleet(await observeStatus(api, { clock: systemClock, namespace, search, signal: ended }));
+    planFleet(await observeStatus(api, { clock: systemClock, namespace, search, signal: ended }), names);
   let server: DashboardServer | undefined;
   try {
     const fleets = new FleetWatch({ clock: systemClock, look, first: await look(signal) });
     const readStory = async (pod: PodName, gone: AbortSignal) => observeStory(api, pod, gone);
     server = await serve({ port, assets: pageAssets, fleets, readStory });
-    terminal.stdout(`The dashboard is at ${server.url} until Ctrl-C.\n`);
+    terminal.stdout(
+      `The dashboard of context ${visibleLine(names.context)} is at ${server.url} until Ctrl-C.\n`,
+    );
     if (!values["no-open"] && !(await openBrowser(server.invite(), terminal)))
       terminal.stderr("No browser could be opened; open the address yourself.\n");
     await fleets.run(signal);

@@ -5,6 +5,7 @@
 export interface Fleet {
   /** RFC 3339. */
   readonly at: string;
+  readonly place: Place;
   readonly verdict: "well" | "wrong" | "unknown";
   readonly headline: string;
   readonly facts: readonly Fact[];
@@ -17,13 +18,21 @@ export interface Fleet {
   readonly isListKnown: boolean;
 }
 
+/** Where the fleet was read. */
+export interface Place {
+  /** The names in the kubeconfig. */
+  readonly context: string;
+  readonly cluster: string;
+  /** Absent: all namespaces. */
+  readonly namespace?: string | undefined;
+}
+
 export type Fact = readonly [name: string, text: string];
 
 /** Findings with the same code. */
 export interface FindingKind {
   readonly severity: "problem" | "warning" | "unknown" | "note";
   readonly title: string;
-  /** URL of the documentation for this code. */
   /** The URL of its documentation, or the command that prints it. */
   readonly page: string;
   readonly findings: readonly {
@@ -52,6 +61,8 @@ export const validatorStates = {
   failing: "Core is not healthy",
   apart: "apart from its network",
   silent: "its agent does not answer",
+  unlisted: "not in the list",
+  suspended: "suspended",
   unknown: "unknown",
   external: "outside of the cluster",
 } as const;
@@ -79,12 +90,12 @@ export interface Validator {
   /** Connected and planned peers, and whether some are missing. */
   readonly peers: string;
   readonly lacksPeers: boolean;
-  /** Time since its last ledger closed. */
+  /** When its last ledger closed. */
   readonly ledger: string;
   readonly quorum: string;
   /** The agent's version. */
   readonly version: string;
-  /** Further facts for the detail view. */
+  /** For its own view. */
   readonly facts: readonly Fact[];
   /** `NAMESPACE/POD`, used to request its story. Absent if it has no story. */
   readonly pod?: string | undefined;

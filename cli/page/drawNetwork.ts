@@ -67,7 +67,7 @@ export function drawMark(state: Validator["state"], width: number): Markup {
 function drawValidator(validator: Validator, place: Place, { spacing }: Ring, isChosen: boolean): Markup {
   const { id, core, leads, state } = validator;
   const width = Math.min(14, Math.max(2.6, round(spacing * 0.66)));
-  const said = `${id}: ${core}${leads ? ", its agent leads" : ""}`;
+  const said = `${id}: ${core}${leads ? ", its agent publishes the list" : ""}`;
   const reach = Math.max(4, Math.min(spacing, 30));
   return markup(
     "g",
@@ -127,13 +127,18 @@ function count(number: number, one: string, many: string): string {
 
 /** Summarizes a network for the caption and for screen readers. */
 export function describeNetwork({ connected, missing, validators }: Network): string {
-  const apart = validators.filter(({ state }) => state === "apart").length;
+  const are = (state: Validator["state"], what: string): readonly string[] => {
+    const { length } = validators.filter((validator) => validator.state === state);
+    return length === 0 ? [] : [`${count(length, "validator is", "validators are")} ${what}.`];
+  };
   const lacks = [
-    ...(missing.length > 0 ? [count(missing.length, "is missing", "are missing")] : []),
-    ...(apart > 0 ? [count(apart, "validator is apart", "validators are apart")] : []),
+    ...(missing.length > 0 ? [`${count(missing.length, "connection is", "connections are")} missing.`] : []),
+    ...are("apart", "apart from the others"),
+    ...are("unlisted", "not in the list"),
+    ...are("suspended", "suspended"),
   ];
-  const lacking = lacks.join(", ") || "none is missing";
-  return `${count(validators.length, "validator", "validators")}, ${count(connected.length, "connection", "connections")}, ${lacking}`;
+  const size = `${count(validators.length, "validator", "validators")} with ${count(connected.length, "connection", "connections")}.`;
+  return [size, ...(lacks.length > 0 ? lacks : ["None is missing."])].join(" ");
 }
 
 /** The validators' names, including the namespace unless an arc shows it. */
@@ -226,7 +231,7 @@ export function drawLegend(networks: readonly Network[]): readonly (readonly [Ma
   return [
     ...marks,
     [draw(line("connected")), "connected"],
-    [draw(line("missing")), "planned, missing"],
+    [draw(line("missing")), "should be connected"],
     [draw(markup("text", { x: 17, y: 12, "text-anchor": "middle" }, "★")), "its agent publishes the list"],
   ];
 }

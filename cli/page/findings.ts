@@ -6,8 +6,16 @@ export function linkTo(id: string): string {
   return `#${encodeURI(id)}`;
 }
 
+/** The first finding, shown while the others are folded away. */
+function renderPreview({ findings: [first, ...others] }: FindingKind, isOwn: boolean): Markup {
+  const subject = first?.validator === undefined || isOwn ? "" : `${first.validator}: `;
+  const more = others.length === 0 ? "" : ` (and ${others.length} more)`;
+  return markup("span", { class: "preview" }, `${subject}${first?.detail}${more}`);
+}
+
 /** `isOwn`: the findings appear in their own validator's view. */
-function renderKind({ findings, page, severity, title }: FindingKind, isOwn: boolean): Markup {
+function renderKind(kind: FindingKind, isOwn: boolean): Markup {
+  const { findings, page, severity, title } = kind;
   const items = findings.map(({ action, detail, validator }) =>
     markup(
       "li",
@@ -16,20 +24,18 @@ function renderKind({ findings, page, severity, title }: FindingKind, isOwn: boo
         ? []
         : [markup("a", { href: linkTo(validator) }, validator), ": "]),
       detail,
-      action === undefined ? "" : markup("small", {}, action),
+      action === undefined ? "" : markup("small", {}, `What to do: ${action}`),
     ),
   );
-  const [first] = findings;
-  const subject = first?.validator === undefined || isOwn ? "" : `${first.validator}: `;
   return markup(
     "details",
-    { id: `finding ${title}`, class: severity },
+    { id: `finding ${severity} ${title}`, class: severity },
     markup(
       "summary",
       {},
+      markup("span", { class: "severity" }, severity),
       markup("strong", {}, title),
-      " ",
-      findings.length === 1 ? `${subject}${first?.detail}` : `${findings.length} times`,
+      renderPreview(kind, isOwn),
     ),
     markup("ul", {}, ...items),
     /^https?:/.test(page)

@@ -38,7 +38,7 @@ function show(): void {
   const focused = document.activeElement;
   const id = opened();
   const chosen = pointed ?? id;
-  const right = (all: Fleet) =>
+  const side = (all: Fleet) =>
     id === ""
       ? [renderFindings(all), all.networks.length > 0 ? renderValidators(all, table, chosen) : ""]
       : [renderValidator(all, id, story)];
@@ -48,10 +48,11 @@ function show(): void {
       tag: "main",
       attributes: {},
       children: fleet
-        ? [renderNetworks(fleet, chosen), { tag: "div", attributes: { id: "side" }, children: right(fleet) }]
+        ? [{ tag: "div", attributes: { id: "side" }, children: side(fleet) }, renderNetworks(fleet, chosen)]
         : [{ tag: "p", attributes: { class: "note" }, children: ["Loading …"] }],
     },
   ]);
+  if (fleet) document.title = `${fleet.place.context}: ${fleet.headline} · Stellar peers`;
   // Moving an element removes its focus.
   if (focused !== document.activeElement && focused instanceof HTMLElement)
     focused.focus({ preventScroll: true });

@@ -1,7 +1,7 @@
 import { labels } from "../../lib/contract/names.ts";
 import { describeNetwork, drawLegend, drawNetwork } from "./drawNetwork.ts";
-import type { Fleet, Network, Outage } from "./Fleet.ts";
-import { type Markup, markup } from "./Markup.ts";
+import type { Fleet, Network, Outage, Place } from "./Fleet.ts";
+import { type Content, type Markup, markup } from "./Markup.ts";
 import { clockTime, renderFacts } from "./validatorView.ts";
 
 /** The time of the snapshot. Reports use the date and UTC, because they are read later and maybe elsewhere. */
@@ -11,18 +11,31 @@ function renderAge({ at }: Fleet, outage: Outage | undefined, isLive: boolean): 
   return markup(
     "p",
     { class: outage ? "age old" : "age" },
-    isLive && !outage ? "live, " : "as of ",
+    isLive && !outage ? "live, read at " : "as of ",
     markup("time", { datetime: at }, text),
     seconds > 0 ? `, ${seconds} s ago` : "",
   );
 }
 
-/** The title, verdict and age of the data. `isLive`: the page receives updates. */
+function renderPlace({ cluster, context, namespace }: Place): Markup {
+  const named = (what: string, name: string): readonly Content[] => [what, markup("strong", {}, name)];
+  return markup(
+    "p",
+    { class: "place" },
+    ...(cluster === context
+      ? named("context and cluster ", context)
+      : [...named("context ", context), ...named(", cluster ", cluster)]),
+    ...(namespace === undefined ? [] : named(", only namespace ", namespace)),
+  );
+}
+
+/** The title, cluster, verdict and age of the data. `isLive`: the page receives updates. */
 export function renderHeader(fleet: Fleet | undefined, outage: Outage | undefined, isLive: boolean): Markup {
   return markup(
     "header",
     {},
     markup("h1", {}, "Stellar peers"),
+    fleet ? renderPlace(fleet.place) : "",
     fleet ? markup("p", { class: `verdict ${fleet.verdict}` }, fleet.headline) : "",
     fleet ? renderAge(fleet, outage, isLive) : "",
     markup("div", { role: "status", id: "outage" }, outage ? markup("p", {}, outage.detail) : ""),
@@ -49,36 +62,32 @@ function renderNobody({ isListKnown }: Fleet): Markup {
     ? [
         "No validators yet",
         "Enable a namespace, then create or restart its validators:",
-        ["kubectl label namespace NAMESPACE ", markup("span", {}, `${labels.injection}=enabled`)],
+        `kubectl label namespace NAMESPACE ${labels.injection}=enabled`,
       ]
     : [
         "Validators: unknown",
         "You lack permission to read the list. Ask for this ClusterRole from the chart:",
-        ["RELEASE-viewer"],
+        "RELEASE-viewer",
       ];
   return markup(
     "section",
     { class: "nobody" },
     markup("h2", {}, title),
     markup("p", {}, text),
-    markup("code", {}, ...command),
+    markup("code", {}, command),
   );
 }
 
 function renderNamespaces(rows: readonly (readonly string[])[]): Markup {
   const [heading = [], ...others] = rows;
   return markup(
-    "div",
-    { class: "wide" },
+    "table",
+    {},
+    markup("thead", {}, markup("tr", {}, ...heading.map((name) => markup("th", { scope: "col" }, name)))),
     markup(
-      "table",
+      "tbody",
       {},
-      markup("thead", {}, markup("tr", {}, ...heading.map((name) => markup("th", { scope: "col" }, name)))),
-      markup(
-        "tbody",
-        {},
-        ...others.map((row) => markup("tr", {}, ...row.map((cell) => markup("td", {}, cell)))),
-      ),
+      ...others.map((row) => markup("tr", {}, ...row.map((cell) => markup("td", {}, cell)))),
     ),
   );
 }

@@ -9,6 +9,8 @@ interface Row extends Validator {
 interface Column {
   readonly name: string;
   readonly text: (row: Row) => string;
+  /** What the column means. */
+  readonly hint?: string;
   /** The CSS class of a cell. */
   readonly style?: (row: Row) => string;
 }
@@ -23,10 +25,23 @@ const columns: readonly Column[] = [
   { name: "Cluster", text: ({ cluster }) => cluster },
   { name: "Network", text: ({ network }) => network },
   { name: "Core", text: ({ core }) => core, style: ({ state }) => `state ${state}` },
-  { name: "Peers", text: ({ peers }) => peers, style: ({ lacksPeers }) => (lacksPeers ? "wrong" : "") },
-  { name: "Ledger", text: ({ ledger }) => ledger },
-  { name: "Quorum", text: ({ quorum }) => quorum },
-  { name: "Agent", text: ({ version }) => version },
+  {
+    name: "Connected",
+    hint: "Connected peers, of those that the agent chose for Core",
+    text: ({ peers }) => peers,
+    style: ({ lacksPeers }) => (lacksPeers ? "wrong" : ""),
+  },
+  {
+    name: "Last ledger",
+    hint: "When Core closed its last ledger, as of the agent's last check",
+    text: ({ ledger }) => ledger,
+  },
+  {
+    name: "Quorum",
+    hint: "How many of its quorum set agreed on the last ledger, and how many of them Core can lose",
+    text: ({ quorum }) => quorum,
+  },
+  { name: "Agent", hint: "The version of the agent", text: ({ version }) => version },
 ];
 
 /** The user's filter and sort order. */
@@ -46,10 +61,11 @@ function matches(row: Row, words: string): boolean {
     .every((word) => text.includes(word));
 }
 
-/** Validators that fail or don't respond come first, then validators with missing peers. */
+/** Validators that fail or don't respond come first, then those that are away, then those with missing peers. */
 function rank(row: Row): number {
   if (isTroubled(row.state)) return 0;
-  return hasProblem(row) ? 1 : 2;
+  if (row.state === "unlisted" || row.state === "suspended") return 1;
+  return hasProblem(row) ? 2 : 3;
 }
 
 const collator = new Intl.Collator("en", { numeric: true });
@@ -63,7 +79,8 @@ function sort(rows: readonly Row[], order: string): readonly Row[] {
 
 function renderRow(row: Row, shown: readonly Column[], highlighted: string | undefined): Markup {
   const cells = shown.map(({ name, style, text }) => {
-    if (name !== "Validator") return markup("td", { class: style?.(row) || undefined }, text(row));
+    if (name !== "Validator")
+      return markup("td", { class: style?.(row) || undefined, "data-name": name }, text(row));
     const link = markup("a", { href: linkTo(row.id) }, text(row));
     return markup(
       "th",
@@ -77,12 +94,12 @@ function renderRow(row: Row, shown: readonly Column[], highlighted: string | und
   return markup("tr", attributes, ...cells);
 }
 
-function renderHeading({ name }: Column, order: string): Markup {
+function renderHeading({ hint, name }: Column, order: string): Markup {
   const sorted = order === name ? "ascending" : order === `-${name}` ? "descending" : undefined;
   return markup(
     "th",
     { scope: "col", "aria-sort": sorted },
-    markup("button", { type: "button", "data-order": name }, name),
+    markup("button", { type: "button", "data-order": name, title: hint }, name),
   );
 }
 
@@ -120,18 +137,14 @@ export function renderValidators(
       markup(
         "button",
         { type: "button", id: "problems", "aria-pressed": String(onlyProblems) },
-        `With problems ${troubled.length}`,
+        `With problems (${troubled.length})`,
       ),
     ),
     markup(
-      "div",
-      { class: "wide" },
-      markup(
-        "table",
-        {},
-        markup("thead", {}, markup("tr", {}, ...shown.map((column) => renderHeading(column, order)))),
-        markup("tbody", {}, ...sort(rows, order).map((row) => renderRow(row, shown, highlighted))),
-      ),
+      "table",
+      {},
+      markup("thead", {}, markup("tr", {}, ...shown.map((column) => renderHeading(column, order)))),
+      markup("tbody", {}, ...sort(rows, order).map((row) => renderRow(row, shown, highlighted))),
     ),
     rows.length === 0 ? markup("p", { class: "nothing", id: "nothing" }, "No validator matches.") : "",
   );

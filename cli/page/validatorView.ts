@@ -33,7 +33,7 @@ function renderPeers(network: Network, index: number): Markup {
         "li",
         { class: lacking && "wrong" },
         markup("a", { href: linkTo(peer.id) }, peer.name),
-        lacking ? " missing" : "",
+        lacking ? " (not connected)" : "",
       ),
     );
   return markup("ul", { class: "peers" }, ...items);
@@ -77,7 +77,7 @@ export function renderValidator(fleet: Fleet, id: string, story: Story | string 
       title(id),
       markup("p", {}, "This validator no longer exists."),
     );
-  const { cluster, core, facts, leads, ledger, name, namespace, peers, quorum, state, version } = validator;
+  const { cluster, core, facts, leads, name, namespace, state } = validator;
   return markup(
     "section",
     { id: "validator", "aria-labelledby": "validator-title" },
@@ -85,18 +85,8 @@ export function renderValidator(fleet: Fleet, id: string, story: Story | string 
     title(name),
     markup("p", { class: `state ${state}` }, core, leads ? ", its agent publishes the list" : ""),
     renderFindings(fleet, id),
-    renderFacts([
-      ["cluster", cluster],
-      ["namespace", namespace],
-      ["network", network.name],
-      ["ledger closed", ledger && `${ledger} ago`],
-      ["quorum", quorum],
-      ["peers", peers],
-      ["agent", version],
-      ...facts,
-    ]),
-    markup("h3", {}, "Peers"),
-    renderPeers(network, index),
+    renderFacts([...facts, ["namespace", namespace], ["cluster", cluster], ["network", network.name]]),
+    ...(neighborsOf(network, index).size > 0 ? [markup("h3", {}, "Peers"), renderPeers(network, index)] : []),
     markup("h3", {}, "Log and Events"),
     ...renderStory(validator, story),
   );

@@ -1,14 +1,17 @@
 import { type Finding, type FindingCode, findingCodes } from "../Finding.ts";
-import { type FindingKind, type Fleet, isTroubled, type Network } from "../page/Fleet.ts";
+import { type FindingKind, type Fleet, isTroubled, type Network, type Place } from "../page/Fleet.ts";
 import { learnMore } from "../renderFindings.ts";
 import { assessStatus } from "../status/assessStatus.ts";
 import type { StatusObservation } from "../status/observeStatus.ts";
 import { readList } from "../status/readList.ts";
-import { describeFacts, namespaceRows } from "../status/renderStatus.ts";
+import { namespaceRows } from "../status/renderStatus.ts";
 import type { Status } from "../status/Status.ts";
+import { installationFacts } from "./installationFacts.ts";
 import { planNetworks } from "./planNetworks.ts";
 
 const codes = Object.keys(findingCodes);
+
+const namespaceHeading = ["Namespace", "Its list", "Revision", "Pods with agent", "Without"];
 
 function rank({ code }: Finding): number {
   return codes.indexOf(code);
@@ -46,9 +49,10 @@ function planFindings({ findings }: Status, networks: readonly Network[]): reado
 }
 
 function headline({ findings, verdict }: Status, networks: readonly Network[]): string {
-  if (verdict === "well") return "All is well";
-  if (verdict === "unknown") return "Nothing wrong was found, but some data could not be read";
   const validators = networks.flatMap((network) => network.validators);
+  const suspended = validators.filter(({ state }) => state === "suspended").length;
+  if (verdict === "well") return suspended === 0 ? "All is well" : `No problems, ${suspended} suspended`;
+  if (verdict === "unknown") return "Nothing wrong was found, but some data could not be read";
   const failing = validators.filter(({ state }) => isTroubled(state)).length;
   if (failing > 0)
     return `${failing} of ${validators.length} validators ${failing === 1 ? "has" : "have"} a problem`;
@@ -57,17 +61,18 @@ function headline({ findings, verdict }: Status, networks: readonly Network[]): 
 }
 
 /** Converts an observation of a cluster into the page's data. */
-export function planFleet(observation: StatusObservation): Fleet {
+export function planFleet(observation: StatusObservation, names: Omit<Place, "namespace">): Fleet {
   const status = assessStatus(observation);
   const { peers = [] } = readList(observation);
   const networks = planNetworks(observation, status, peers);
   return {
     at: new Date(observation.now).toISOString(),
+    place: { ...names, namespace: observation.onlyNamespace },
     verdict: status.verdict,
     headline: headline(status, networks),
-    facts: describeFacts(status),
+    facts: installationFacts(status),
     findings: planFindings(status, networks),
-    namespaces: namespaceRows(status.namespaces),
+    namespaces: [namespaceHeading, ...namespaceRows(status.namespaces).slice(1)],
     networks,
     isListKnown: !status.unknown.includes("list"),
   };

@@ -1,10 +1,13 @@
-import type { Peer } from "../../lib/contract/Peer.ts";
-import { isApart } from "../Finding.ts";
-import type { Fact, Link, Network, Validator, ValidatorState } from "../page/Fleet.ts";
-import type { StatusObservation } from "../status/observeStatus.ts";
-import { describeCore, describeProgress, describeQuorum } from "../status/plainWords.ts";
+import { publicNetwork } from "../../lib/contract/networks.ts";
+import { type Peer, podsOfNode } from "../../lib/contract/Peer.ts";
+import { seenItems } from "../cluster/observe.ts";
+import { type FindingCode, isApart } from "../Finding.ts";
+import type { Link, Network, Validator, ValidatorState } from "../page/Fleet.ts";
+import type { StatusObservation, StellarNode } from "../status/observeStatus.ts";
+import { describeCore, describeQuorum } from "../status/plainWords.ts";
 import type { AgentReport } from "../status/readAgentReport.ts";
 import type { AgentStatus, Status } from "../status/Status.ts";
+import { validatorFacts } from "./validatorFacts.ts";
 
 type Named = Pick<Peer, "cluster" | "namespace" | "name">;
 
@@ -33,29 +36,18 @@ function podOf({ cluster, namespace, pod }: Peer): string | undefined {
 function describeState(
   { cluster, namespace }: Named,
   agent: AgentStatus | undefined,
-  { isForbidden, apart }: Pick<Subject, "isForbidden" | "apart">,
+  { absence, apart, isForbidden }: Subject,
 ): readonly [ValidatorState, string] {
   if (cluster !== undefined) return ["external", `in cluster ${cluster}`];
   if (namespace === "") return ["external", "outside of the cluster"];
+  if (absence === "suspended") return [absence, "suspended"];
   if (apart !== undefined) return ["apart", apart];
+  if (!agent && absence) return [absence, "not in the list"];
   if (!agent) return ["unknown", "no agent seen"];
-  if (!agent.answers) return isForbidden ? ["unknown", "access denied"] : ["silent", "no answer"];
+  if (!agent.answers) return isForbidden ? ["unknown", "access denied"] : ["silent", "agent does not answer"];
   if (agent.core.verdict === "unknown") return ["unknown", "not checked yet"];
-  return [agent.core.verdict === "healthy" ? "healthy" : "failing", describeCore(agent.core)];
-}
-
-function factsOf(peer: Partial<Peer>, agent: AgentStatus | undefined): readonly Fact[] {
-  const address: Fact = ["address", peer.peerString ?? "not in the list"];
-  if (!agent?.answers) return [address, ["agent says", agent?.detail ?? ""]];
-  const { core, lastError, view } = agent;
-  return [
-    address,
-    ["Core", core.build ?? ""],
-    ["Core says", core.detail],
-    ["peers from", view ? `${view.source}: ${view.reason}` : ""],
-    ["applied", describeProgress(agent)],
-    ["last error", lastError ?? ""],
-  ];
+  if (agent.core.verdict !== "healthy") return ["failing", describeCore(agent.core)];
+  return absence ? [absence, "healthy, not in the list"] : ["healthy", "healthy"];
 }
 
 interface Subject {
@@ -65,6 +57,8 @@ interface Subject {
   readonly isForbidden: boolean;
   /** Why it is apart from its network, in a few words. */
   readonly apart?: string | undefined;
+  /** Set for a validator that the list lacks. */
+  readonly absence?: "suspended" | "unlisted" | undefined;
 }
 
 function validatorOf(subject: Subject): Validator {
@@ -82,11 +76,11 @@ function validatorOf(subject: Subject): Validator {
     leads: known?.leading ?? false,
     peers: known ? `${known.connected} of ${known.planned}` : "",
     lacksPeers: known !== undefined && known.connected < known.planned,
-    ledger: age === undefined ? "" : `${age} s`,
+    ledger: age === undefined ? "" : `${age} s ago`,
     quorum: (known && describeQuorum(known)) ?? "",
     version: known?.version ?? "",
-    facts: factsOf(peer, agent),
-    pod: agent || subject.apart !== undefined ? pod : undefined,
+    facts: [...validatorFacts(agent), ["address", peer.peerString ?? "It has none in the list."]],
+    pod: agent || subject.apart !== undefined || subject.absence ? pod : undefined,
   };
 }
 
@@ -116,33 +110,44 @@ function linksOf(
 
 const unknownNetwork = "network unknown";
 
+const apartWords: Partial<Record<FindingCode, string>> = {
+  "validator-not-listed": "not in the list",
+  "no-peers-planned": "given no peers",
+  "node-id-shared": "shares its node id",
+  "peers-share-address": "sees peers through a proxy",
+};
+
+type Member = readonly [network: string, Subject];
+
 /** Listed validators with their agents, then the pods that are not in the list. */
-function subjectsOf(
+function podMembers(
   { agents: answers }: StatusObservation,
   { agents, findings }: Status,
   peers: readonly Peer[],
-): readonly (readonly [network: string, Subject])[] {
+): readonly Member[] {
   const byPod = new Map(agents.map((agent) => [agent.pod, agent]));
   const apart = new Map(
     findings
       .filter(isApart)
       .toReversed()
-      .map(({ code, pod = "" }) => [pod, code]),
+      .map(({ code, pod = "" }) => [pod, apartWords[code] ?? code]),
   );
+  const absent = new Set(findings.flatMap(({ code, pod }) => (code === "validator-not-listed" && pod) || []));
   const about = (pod: string): Omit<Subject, "peer"> => ({
     pod,
     agent: byPod.get(pod),
     isForbidden: answers.get(pod)?.state === "forbidden",
-    apart: apart.get(pod)?.replaceAll("-", " "),
+    apart: apart.get(pod),
+    absence: absent.has(pod) ? "unlisted" : undefined,
   });
-  const listed = peers.map((peer): [string, Subject] => {
+  const listed = peers.map((peer): Member => {
     const subject = about(podOf(peer) ?? "");
     const network = peer.network || (subject.agent?.answers && subject.agent.network) || unknownNetwork;
     return [peer.namespace === "" ? peer.network : network, { peer, ...subject }];
   });
   const pods = new Set(listed.map(([, { pod }]) => pod));
-  const others = [...new Set([...byPod.keys(), ...apart.keys()])].filter((pod) => !pods.has(pod));
-  const unlisted = others.map((pod): [string, Subject] => {
+  const others = [...new Set([...byPod.keys(), ...apart.keys(), ...absent])].filter((pod) => !pods.has(pod));
+  const unlisted = others.map((pod): Member => {
     const [namespace = "", name = ""] = pod.split("/");
     const subject = about(pod);
     const network = subject.agent?.answers ? subject.agent.network : undefined;
@@ -151,13 +156,53 @@ function subjectsOf(
   return [...listed, ...unlisted];
 }
 
+/** A StellarNode names a public network. Any other is taken to be the only private one of its namespace. */
+function networkOfNode({ metadata, spec }: StellarNode, members: readonly Member[]): string {
+  const named = typeof spec?.network === "string" ? publicNetwork(spec.network) : undefined;
+  if (named !== undefined) return named;
+  const beside = members.filter(
+    ([name, { peer }]) => peer.namespace === metadata.namespace && !publicNetwork(name),
+  );
+  const [only = unknownNetwork, ...others] = new Set(beside.map(([name]) => name));
+  return others.length === 0 ? only : unknownNetwork;
+}
+
+/** Adds the StellarNodes of validators that are suspended, or that have neither an entry in the list nor a pod. */
+function withNodes(
+  members: readonly Member[],
+  observation: StatusObservation,
+  isListKnown: boolean,
+): readonly Member[] {
+  const ids = new Set(members.map(([, { peer }]) => idOf(peer)));
+  const suspendedPods = new Set<string>();
+  const nodes = seenItems(observation.stellarNodes).flatMap((node): readonly Member[] => {
+    const { namespace = "", name = "" } = node.metadata;
+    const { nodeType, suspended } = node.spec ?? {};
+    if (typeof nodeType !== "string" || nodeType.toLowerCase() !== "validator") return [];
+    const pods = podsOfNode(name).map((pod) => `${namespace}/${pod}`);
+    if (suspended === true) for (const pod of pods) suspendedPods.add(pod);
+    if ([`${namespace}/${name}`, ...pods].some((id) => ids.has(id))) return [];
+    if (suspended !== true && (!isListKnown || observation.discoverySource === "endpointslices")) return [];
+    const absence = suspended === true ? "suspended" : "unlisted";
+    const subject = { peer: { namespace, name }, pod: undefined, agent: undefined, isForbidden: false };
+    return [[networkOfNode(node, members), { ...subject, absence }]];
+  });
+  const marked = members.map(([network, subject]): Member =>
+    subject.absence && suspendedPods.has(subject.pod ?? "")
+      ? [network, { ...subject, absence: "suspended" }]
+      : [network, subject],
+  );
+  return [...marked, ...nodes];
+}
+
 /** The connections in each network, from the published list and each agent's report on its Core. */
 export function planNetworks(
   observation: StatusObservation,
   status: Status,
   peers: readonly Peer[],
 ): readonly Network[] {
-  const byNetwork = Map.groupBy(subjectsOf(observation, status, peers), ([network]) => network);
+  const all = withNodes(podMembers(observation, status, peers), observation, status.list !== undefined);
+  const byNetwork = Map.groupBy(all, ([network]) => network);
   return [...byNetwork]
     .toSorted(([a], [b]) => (a < b ? -1 : 1))
     .map(([name, members]) => {

@@ -74,7 +74,10 @@ export const keptFields = {
   },
   StellarNode: {
     characters: 32 * 1024,
-    fields: { metadata: { ...keptMetadata, labels: true }, spec: { nodeType: true, suspended: true } },
+    fields: {
+      metadata: { ...keptMetadata, labels: true },
+      spec: { network: true, nodeType: true, suspended: true },
+    },
   },
   EndpointSlice: { characters: 32 * 1024, fields: { metadata: { name: true, namespace: true } } },
 } as const satisfies Readonly<Record<string, KeptKind>>;

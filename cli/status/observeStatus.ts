@@ -24,7 +24,7 @@ import { observeProvisioning } from "./provisioning.ts";
 
 /** The parts of a StellarNode (stellar.org/v1alpha1) that are read here. */
 export interface StellarNode extends KubeObject {
-  readonly spec?: { readonly nodeType?: unknown; readonly suspended?: unknown };
+  readonly spec?: { readonly network?: unknown; readonly nodeType?: unknown; readonly suspended?: unknown };
 }
 
 /** Everything needed to compute a status. */

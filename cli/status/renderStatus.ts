@@ -33,7 +33,7 @@ function describePeers({ networks, peers }: ListStatus): string {
 }
 
 /** Labels and values for the webhook, list, leader, sources and linked clusters. */
-export function describeFacts(status: Status): readonly (readonly [string, string])[] {
+function describeFacts(status: Status): readonly (readonly [string, string])[] {
   const { webhooks, list, leader, links, sources } = status;
   const [namespace = "", pod = ""] = leader?.holder.split("/") ?? [];
   const renewal =

@@ -3,7 +3,7 @@ import { ApiError } from "../../lib/kube/ApiError.ts";
 import { systemClock } from "../../lib/runtime/Clock.ts";
 import { exitCodes } from "../../lib/runtime/exitCodes.ts";
 import { SignInError } from "../cluster/ExecPlugin.ts";
-import { clusterHelp, clusterOptions, openCluster } from "../cluster/openCluster.ts";
+import { type Cluster, clusterHelp, clusterOptions, openCluster } from "../cluster/openCluster.ts";
 import { type Command, CommandError, type Terminal, UsageError } from "../Command.ts";
 import { verdictCodes } from "../Finding.ts";
 import { readOutputFormat, renderData } from "../OutputFormat.ts";
@@ -69,9 +69,13 @@ interface Files {
 }
 
 /** Writes the graph and the report, if requested. */
-async function write({ graph, report }: Files, observation: StatusObservation): Promise<void> {
+async function write(
+  { graph, report }: Files,
+  observation: StatusObservation,
+  names: Cluster["names"],
+): Promise<void> {
   if (graph === undefined && report === undefined) return;
-  const fleet = planFleet(observation);
+  const fleet = planFleet(observation, names);
   if (graph !== undefined) await writeOutput(graph, renderGraph(pageAssets, fleet.networks));
   if (report !== undefined) await writeOutput(report, renderPage(pageAssets, fleet));
 }
@@ -123,12 +127,12 @@ async function run(args: readonly string[], terminal: Terminal): Promise<number>
     watch: watching = false,
     ...choice
   } = readOptions(args);
-  const { api } = openCluster(choice, terminal);
+  const { api, names } = openCluster(choice, terminal);
   const search = new CoreSearch();
   const show = async (signal: AbortSignal): Promise<number> => {
     const observation = await observeStatus(api, { clock: systemClock, namespace, search, signal });
     const status = assessStatus(observation);
-    await write({ graph, report }, observation);
+    await write({ graph, report }, observation, names);
     const data = renderData(status, format, watching);
     const text = data ?? renderStatus(status, { wide: format === "wide", problems });
     if (watching && data === undefined) {

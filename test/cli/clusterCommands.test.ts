@@ -326,7 +326,7 @@ describe("against an API server", () => {
     const { code, output } = await run(["check", "--wait", "1s"]);
     assert.equal(code, 1);
     assert.ok(performance.now() - started >= 1_000);
-    assert.match(output, /^wrong {2}1 webhooks, 2 listed validators, 0 agents\n {2}problem /);
+    assert.match(output, /^wrong {2}1 webhook, 2 listed validators, 0 agents\n {2}problem /);
     assert.equal((await run(["check", "--wait", "soon"])).code, 2);
     assert.equal((await run(["check", "--image", "agent:1"])).code, 2, "only --pre tries an image");
   });

@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { renderExplanations } from "../../cli/explain/renderExplanation.ts";
-import { planFleet } from "../../cli/report/planFleet.ts";
 import { renderGraph } from "../../cli/report/renderGraph.ts";
 import { renderPage } from "../../cli/report/renderPage.ts";
 import { runCommandLine } from "../../cli/runCommandLine.ts";
@@ -12,6 +11,7 @@ import type { StatusObservation } from "../../cli/status/observeStatus.ts";
 import { annotations } from "../../lib/contract/names.ts";
 import { RecordedTerminal } from "./RecordedTerminal.ts";
 import { namespaceObject, podObject, statusObservation } from "./status/statusObservation.ts";
+import { fleetOf } from "./report/fleetOf.ts";
 
 /** Sets a terminal's title, cursor and color with C0 and C1 codes, reverses the text direction and forges a line. */
 const attack = "\u001b]0;owned\u0007\u001b[2J\u009b31m\u202e\u2066<b>\r\nno problems found\u2028";
@@ -71,7 +71,7 @@ describe("control characters", () => {
   });
 
   test("are visible in the picture and the page", () => {
-    const fleet = planFleet(attacked());
+    const fleet = fleetOf(attacked());
     const assets = { script: "", style: "", mapStyle: "" };
     for (const text of [renderGraph(assets, fleet.networks), renderPage(assets, fleet)]) {
       assert.doesNotMatch(text, unseen);
@@ -133,7 +133,7 @@ describe("an agent", () => {
     const spec = { ...lease.value.spec, holderIdentity: "validators/alpha-0/another-uid" };
     const observation = { ...attacked(), lease: { state: "seen", value: { ...lease.value, spec } } as const };
     assert.ok(assessStatus(observation).agents.every((agent) => !agent.answers || !agent.leading));
-    const { networks } = planFleet(observation);
+    const { networks } = fleetOf(observation);
     assert.ok(networks.every(({ validators }) => validators.every(({ leads }) => !leads)));
   });
 

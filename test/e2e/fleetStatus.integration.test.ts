@@ -91,7 +91,7 @@ describe("the command line beside real agents", () => {
     assert.equal(output.match(/\(leads\)/g)?.length, 1);
     const page = await readFile(folder("../../docs/cli.md"), "utf8");
     const [, sample = ""] = /```text\nwebhook {2}[^\n]*\n(.*?)```/s.exec(page) ?? [];
-    // A stage's webhook is called by address, so its line differs from the sample.
+    // A stage's webhook has one replica, so its line differs from the sample.
     const [, below = ""] = /^webhook {2}[^\n]*\n(.*)/ms.exec(output) ?? [];
     assert.equal(timeless(below), timeless(sample), "what docs/cli.md shows of such a fleet");
   });
@@ -118,7 +118,7 @@ describe("the command line beside real agents", () => {
         [["testnet", 3, 3]],
       );
       const [alpha] = networks[0]?.validators ?? [];
-      assert.match(`${alpha?.id} ${alpha?.core} ${alpha?.ledger}`, /^stellar\/alpha healthy \d+ s$/);
+      assert.match(`${alpha?.id} ${alpha?.core} ${alpha?.ledger}`, /^stellar\/alpha healthy \d+ s ago$/);
     } finally {
       dashboard.kill("SIGINT");
     }
@@ -153,7 +153,7 @@ describe("the command line beside real agents", () => {
     await status("--graph", graph, "--report", report);
     assert.match(
       await readFile(graph, "utf8"),
-      /aria-label="testnet: 3 validators, 3 connections, none is missing"/,
+      /aria-label="testnet: 3 validators with 3 connections\. None is missing\."/,
     );
     assert.match(await readFile(report, "utf8"), /stellar\/gamma-0/);
   });

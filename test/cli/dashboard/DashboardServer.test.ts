@@ -4,13 +4,13 @@ import { request } from "node:http";
 import { text } from "node:stream/consumers";
 import { after, before, describe, test } from "node:test";
 import { DashboardServer } from "../../../cli/dashboard/DashboardServer.ts";
-import { planFleet } from "../../../cli/report/planFleet.ts";
 import { eventually, patience } from "../../lab/eventually.ts";
 import { fleetObservation } from "../report/fleetObservation.ts";
 import { StagedFleets } from "./StagedFleets.ts";
+import { fleetOf } from "../report/fleetOf.ts";
 
 const assets = { script: "show()", style: "p {}", mapStyle: "" };
-const fleet = planFleet(fleetObservation(3, 0));
+const fleet = fleetOf(fleetObservation(3, 0));
 
 describe("the dashboard's server", () => {
   const fleets = new StagedFleets(fleet);

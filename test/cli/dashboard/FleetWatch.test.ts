@@ -1,15 +1,15 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { FleetWatch } from "../../../cli/dashboard/FleetWatch.ts";
-import { planFleet } from "../../../cli/report/planFleet.ts";
 import { ApiError } from "../../../lib/kube/ApiError.ts";
 import { VirtualClock } from "../../lab/VirtualClock.ts";
 import { statusObservation } from "../status/statusObservation.ts";
+import { fleetOf } from "../report/fleetOf.ts";
 
 test("a fleet is looked at every 5 s while a browser is connected, through an outage", async () => {
   const clock = new VirtualClock();
   const ending = new AbortController();
-  const fleet = planFleet(statusObservation());
+  const fleet = fleetOf(statusObservation());
   let isAway = false;
   let looks = 0;
   const look = async () => {

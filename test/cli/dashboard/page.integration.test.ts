@@ -7,15 +7,15 @@ import { pathToFileURL } from "node:url";
 import { type Browser, type BrowserContextOptions, chromium, type Page } from "playwright-core";
 import { DashboardServer } from "../../../cli/dashboard/DashboardServer.ts";
 import type { Fleet, Story } from "../../../cli/page/Fleet.ts";
-import { planFleet } from "../../../cli/report/planFleet.ts";
 import { renderPage } from "../../../cli/report/renderPage.ts";
 import { bundlePage } from "../../../tools/scripts/build/bundlePage.ts";
 import { patience } from "../../lab/eventually.ts";
 import { findTool } from "../../lab/findTool.ts";
-import { fleetObservation } from "../report/fleetObservation.ts";
+import { fleetObservation, withAbsentNodes } from "../report/fleetObservation.ts";
 import { statusObservation } from "../status/statusObservation.ts";
 import { shrinkPicture } from "./shrinkPicture.ts";
 import { StagedFleets } from "./StagedFleets.ts";
+import { fleetOf } from "../report/fleetOf.ts";
 
 /** PICTURES=1 retakes the screenshots for the documentation. */
 const isDrawing = process.env["PICTURES"] === "1";
@@ -24,9 +24,9 @@ const { path: executablePath, skip } = findTool("chromium");
 
 const assets = bundlePage();
 
-function fleetOf(count: number, failing: number): Fleet {
+function failingAmong(count: number, failing: number): Fleet {
   const troubles = { isFailing: (index: number) => index === failing, isSilent: () => false };
-  return planFleet(fleetObservation(count, 0, troubles));
+  return fleetOf(fleetObservation(count, 0, troubles));
 }
 
 const attack = "<img src=x onerror=alert(1)></script><script>alert(2)</script>";
@@ -83,7 +83,7 @@ if (skip) test(suite, { skip });
 else describe(suite, lookAtPage);
 
 function lookAtPage(): void {
-  const fleets = new StagedFleets(fleetOf(3, -1));
+  const fleets = new StagedFleets(failingAmong(3, -1));
   const seen = { problems: [] as string[], requests: [] as string[] };
   let browser: Browser;
   let server: DashboardServer;
@@ -139,7 +139,7 @@ function lookAtPage(): void {
   }
 
   test("shows one that fails among 300 first, by name, with what it lacks", async () => {
-    const page = await open(fleetOf(300, 204));
+    const page = await open(failingAmong(300, 204));
     const first = await page.locator("#validators tbody tr").first().innerText();
     assert.match(first, /^core-204\s+validators\s+without peers\s+0 of 8/);
     const labels = await page.locator("svg text:not(.namespace)").allTextContents();
@@ -147,19 +147,19 @@ function lookAtPage(): void {
   });
 
   test("supports the keyboard: filter, rows, one validator's story, and back", async () => {
-    const page = await open(fleetOf(40, 17));
+    const page = await open(failingAmong(40, 17));
     for (const key of ["/", "1", "2", "ArrowDown", "Enter"]) await page.keyboard.press(key);
     await see(page, "core.waiting");
     assert.equal(await page.locator(":focus").textContent(), "core-012");
     assert.equal(await page.locator(".chosen").count(), 1);
-    await see(page, "core-017 missing");
+    await see(page, "core-017 (not connected)");
     await page.keyboard.press("Escape");
     await see(page, "1 of 40");
     assert.equal(await page.locator(":focus").textContent(), "core-012", "where it was");
   });
 
   test("keeps the reader's place during updates", async () => {
-    const fleet = fleetOf(40, 17);
+    const fleet = failingAmong(40, 17);
     const page = await open(fleet);
     const places = "[...document.querySelectorAll('.validator')].map((one) => one.getAttribute('transform'))";
     const before = await page.evaluate<string[]>(places);
@@ -175,7 +175,7 @@ function lookAtPage(): void {
   });
 
   test("shows the last state and its age during an outage, and recovers", async () => {
-    const fleet = fleetOf(3, -1);
+    const fleet = failingAmong(3, -1);
     const page = await open(fleet);
     await see(page, "live, ");
     fleets.fail({ detail: "The cluster can't be read: ECONNREFUSED", seconds: 25 });
@@ -188,7 +188,7 @@ function lookAtPage(): void {
   });
 
   test("takes hostile names and logs for text", async () => {
-    const fleet = fleetOf(3, -1);
+    const fleet = failingAmong(3, -1);
     const usual = story;
     story = storyOf(attack);
     const networks = fleet.networks.map((network) => ({
@@ -207,7 +207,7 @@ function lookAtPage(): void {
   });
 
   test("is as good in light and dark, with a name for everything that can be used", async () => {
-    const page = await open(fleetOf(40, 17));
+    const page = await open(failingAmong(40, 17));
     for (const colorScheme of ["light", "dark"] as const)
       for (const hash of ["", "#validators/core-017"]) {
         await page.emulateMedia({ colorScheme });
@@ -226,27 +226,73 @@ function lookAtPage(): void {
     );
   });
 
+  test("names its context and cluster, and shows validators that are suspended or not listed", async () => {
+    const page = await open(fleetOf(withAbsentNodes(fleetObservation(3, 0))));
+    assert.match(await page.locator("header").innerText(), /context production, cluster eu-west-1/);
+    assert.match(await page.title(), /^production: 1 problem/);
+    const rows = await page.locator("#validators tbody tr").allInnerTexts();
+    assert.match(rows.join("\n"), /^new\s+validators\s+not in the list\s+resting\s+validators\s+suspended/);
+  });
+
+  test("puts findings first, and never scrolls sideways, even with the longest names", async () => {
+    const long = "n".repeat(63);
+    const usual = failingAmong(40, 17);
+    const networks = usual.networks.map((network) => ({
+      ...network,
+      name: long,
+      validators: network.validators.map((one) => ({ ...one, name: long, namespace: long })),
+    }));
+    const place = { context: long, cluster: `${long}2`, namespace: long };
+    const fleet = {
+      ...usual,
+      place,
+      networks,
+      namespaces: [...usual.namespaces, [long, "current", "1.1", "1", "0"]],
+    };
+    const scrolling = `[...document.querySelectorAll("html, body, main, main *")]
+      .filter((one) => !one.closest("svg") && one.scrollWidth > one.clientWidth + 1 && one.clientWidth > 0)
+      .map((one) => one.tagName + "#" + one.id + "." + one.className)`;
+    for (const width of [390, 720, 1000, 1280]) {
+      const page = await open(fleet, { viewport: { width, height: 844 } });
+      const [findings, ...others] = await Promise.all(
+        ["#findings", "#validators", "figure"].map((part) => page.locator(part).boundingBox()),
+      );
+      for (const other of others)
+        assert.ok(findings && other && findings.y <= other.y && findings.x <= other.x);
+      await page.locator("#findings summary").last().click();
+      assert.deepEqual(await page.evaluate(scrolling), [], `the overview at ${width} px`);
+      await page.locator("#validators tbody a").first().click();
+      await see(page, "core.waiting");
+      assert.deepEqual(await page.evaluate(scrolling), [], `a validator at ${width} px`);
+    }
+  });
+
   test("works as a file, without any requests", async () => {
-    const page = await openReport(fleetOf(3, -1));
+    const page = await openReport(failingAmong(3, -1));
     await see(page, "as of 2026-03-01 00:00:10 UTC");
     assert.equal(await page.locator(".validator").count(), 3);
   });
 
   test("says what to do where there is no validator", async () => {
     const nobody = { list: { state: "absent" }, agents: new Map(), pods: { state: "absent" } } as const;
-    const page = await open(planFleet(statusObservation(nobody)));
+    const page = await open(fleetOf(statusObservation(nobody)));
     await see(page, "No validators yet");
-    fleets.show(planFleet(statusObservation({ ...nobody, list: { state: "unknown", detail: "forbidden" } })));
+    fleets.show(fleetOf(statusObservation({ ...nobody, list: { state: "unknown", detail: "forbidden" } })));
     await see(page, "Validators: unknown");
   });
 
   const drawPictures = async (): Promise<void> => {
     const pictures = [
-      { name: "dashboard-light", fleet: fleetOf(40, 17), hash: "", colorScheme: "light" },
-      { name: "dashboard-dark", fleet: fleetOf(300, 204), hash: "#validators/core-204", colorScheme: "dark" },
+      { name: "dashboard-light", fleet: failingAmong(40, 17), hash: "", colorScheme: "light" },
+      {
+        name: "dashboard-dark",
+        fleet: failingAmong(300, 204),
+        hash: "#validators/core-204",
+        colorScheme: "dark",
+      },
     ] as const;
     for (const { fleet, hash, name, colorScheme } of pictures) {
-      const page = await open(fleet, { viewport: { width: 1200, height: 720 }, colorScheme });
+      const page = await open(fleet, { viewport: { width: 1280, height: 720 }, colorScheme });
       await page.evaluate(`location.hash = ${JSON.stringify(hash)}`);
       if (hash !== "") await see(page, "core.waiting");
       const picture = shrinkPicture(await page.screenshot({ caret: "initial" }));

@@ -7,8 +7,8 @@ import {
   type Member,
   shorten,
 } from "../../../cli/page/layOutRing.ts";
-import { planFleet } from "../../../cli/report/planFleet.ts";
 import { fleetObservation } from "../report/fleetObservation.ts";
+import { fleetOf } from "../report/fleetOf.ts";
 
 function validators(count: number): readonly Member[] {
   return Array.from({ length: count }, (_, index) => ({
@@ -46,7 +46,7 @@ describe("the places of validators", () => {
 
   test("have no labels that touch, and one for what fails", () => {
     for (const count of [3, 40, 120, 300]) {
-      const [network] = planFleet(fleetObservation(count, 0)).networks;
+      const [network] = fleetOf(fleetObservation(count, 0)).networks;
       assert.ok(network);
       const ring = layOutRing(network.validators);
       const labels = [...chooseLabels(network, ring, 1)].toSorted((a, b) => a - b);

@@ -1,4 +1,5 @@
 import { planDialing } from "../../../agent/apply/planDialing.ts";
+import { seenItems } from "../../../cli/cluster/observe.ts";
 import type { AgentAnswer } from "../../../cli/status/observeAgents.ts";
 import type { StatusObservation, StellarNode } from "../../../cli/status/observeStatus.ts";
 import type { AgentReport } from "../../../cli/status/readAgentReport.ts";
@@ -56,7 +57,7 @@ function reportOf(self: Peer, all: readonly Peer[], { isFailing }: Troubles, lis
       : {
           verdict: "healthy",
           reason: "healthy",
-          detail: "",
+          detail: "Synced! at ledger 61204377 with 8 peers",
           build: "v27.1.0",
           ledgerAgeSeconds: Number(self.ip.at(-1)) % 5,
         },
@@ -119,4 +120,15 @@ export function fleetObservation(mainnet: number, testnet: number, troubles = ma
     },
     agents: new Map(agents),
   });
+}
+
+/** Adds StellarNodes without a pod: a suspended validator, one that should run, and a Horizon. */
+export function withAbsentNodes(observation: StatusObservation): StatusObservation {
+  const specs = { resting: { suspended: true }, new: {}, horizon: { nodeType: "Horizon" } };
+  const added = Object.entries(specs).map(([name, spec]) => ({
+    ...stellarNodeIn("validators", name),
+    spec: { nodeType: "Validator", network: "Mainnet", ...spec },
+  }));
+  const value = [...seenItems(observation.stellarNodes), ...added];
+  return { ...observation, stellarNodes: { state: "seen", value } };
 }

@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import { planFleet } from "../../../cli/report/planFleet.ts";
 import type { Peer } from "../../../lib/contract/Peer.ts";
 import { agentAnswer, podObject, statusObservation } from "../status/statusObservation.ts";
-import { fleetObservation } from "./fleetObservation.ts";
+import { fleetObservation, withAbsentNodes } from "./fleetObservation.ts";
+import { fleetOf } from "./fleetOf.ts";
 
 describe("a fleet for the page", () => {
   test("has each validator with its state, and each connection once", () => {
-    const { headline, networks } = planFleet(fleetObservation(6, 4));
+    const { headline, networks } = fleetOf(fleetObservation(6, 4));
     assert.deepEqual(
       networks.map(({ connected, missing, name }) => [name, connected.length, missing.length]),
       [
@@ -23,14 +23,14 @@ describe("a fleet for the page", () => {
         "validators/core-002 healthy: healthy",
         "validators/core-003 healthy: healthy",
         "validators/core-004 failing: without peers",
-        "validators/core-005 silent: no answer",
+        "validators/core-005 silent: agent does not answer",
       ],
     );
     assert.equal(headline, "2 of 10 validators have a problem");
   });
 
   test("knows of a silent validator's connections from its peers", () => {
-    const { connected, validators } = planFleet(fleetObservation(6, 0)).networks[0] ?? {};
+    const { connected, validators } = fleetOf(fleetObservation(6, 0)).networks[0] ?? {};
     const silent = validators?.findIndex(({ state }) => state === "silent") ?? -1;
     assert.equal(connected?.filter((link) => link.includes(silent)).length, 4);
   });
@@ -43,7 +43,7 @@ describe("a fleet for the page", () => {
     const far = { ...one, cluster: "west", ip: "10.9.0.1", peerString: "10.9.0.1:11625" };
     const external = { ...one, namespace: "", name: "10.1.0.1:11625" };
     const data = { ...list.value.data, "peers.json": JSON.stringify([...peers, far, external]) };
-    const { networks } = planFleet({ ...rest, list: { state: "seen", value: { ...list.value, data } } });
+    const { networks } = fleetOf({ ...rest, list: { state: "seen", value: { ...list.value, data } } });
     assert.deepEqual(
       networks[0]?.validators.map(({ core, id, state }) => `${id} ${state}: ${core}`),
       [
@@ -63,7 +63,7 @@ describe("a fleet for the page", () => {
       ["validators/new-0", agentAnswer("alpha")],
     ]);
     const pods = { state: "seen", value: [podObject("alpha-0", true), podObject("new-0", true)] } as const;
-    const { networks, verdict } = planFleet(
+    const { networks, verdict } = fleetOf(
       statusObservation({ agents, pods, list: { state: "unknown", detail: "may not get configmaps" } }),
     );
     assert.equal(verdict, "unknown");
@@ -76,8 +76,36 @@ describe("a fleet for the page", () => {
     );
   });
 
+  test("shows StellarNodes that are suspended or not listed, in their network", () => {
+    const { headline, networks, place } = fleetOf(withAbsentNodes(fleetObservation(3, 0)));
+    assert.deepEqual(
+      networks.map(({ name, validators }) => [
+        name,
+        validators.slice(3).map(({ core, id }) => `${id} ${core}`),
+      ]),
+      [["mainnet", ["validators/new not in the list", "validators/resting suspended"]]],
+    );
+    assert.equal(headline, "1 problem");
+    assert.deepEqual(place, { context: "production", cluster: "eu-west-1", namespace: undefined });
+  });
+
+  test("says in sentences what an agent reports", () => {
+    const { validators = [] } = fleetOf(fleetObservation(6, 0)).networks[0] ?? {};
+    const [well, failing] = [validators[0], validators[4]].map((one) => new Map(one?.facts));
+    assert.equal(
+      well?.get("quorum"),
+      "7 of the 7 in its quorum set agreed on the last ledger. Core can lose 2 of them and still close ledgers.",
+    );
+    assert.equal(well?.get("ledger"), "The last ledger was 1 s old when the agent checked.");
+    assert.equal(failing?.get("quorum"), "Unknown until Core is healthy.");
+    assert.equal(
+      failing?.get("discovery"),
+      "The agent takes the validators from the mounted list, because the API has not answered this agent yet.",
+    );
+  });
+
   test("leads from a finding to its validator, causes first", () => {
-    const { findings } = planFleet(fleetObservation(6, 0));
+    const { findings } = fleetOf(fleetObservation(6, 0));
     assert.deepEqual(
       findings.map(({ findings: all, title }) => [title, all[0]?.validator]),
       [

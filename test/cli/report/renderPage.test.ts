@@ -2,11 +2,11 @@ import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { readFile, writeFile } from "node:fs/promises";
 import { describe, test } from "node:test";
-import { planFleet } from "../../../cli/report/planFleet.ts";
 import { renderGraph } from "../../../cli/report/renderGraph.ts";
 import { renderPage } from "../../../cli/report/renderPage.ts";
 import { bundlePage } from "../../../tools/scripts/build/bundlePage.ts";
 import { fleetObservation } from "./fleetObservation.ts";
+import { fleetOf } from "./fleetOf.ts";
 
 const assets = { script: "show()", style: "p {}", mapStyle: "text {}" };
 
@@ -18,7 +18,7 @@ async function expectFile(name: string, text: string): Promise<void> {
 
 describe("a report", () => {
   test("allows its own script alone, and no text of it ends an element", () => {
-    const fleet = { ...planFleet(fleetObservation(3, 0)), headline: "</script><script>alert(1)</script>" };
+    const fleet = { ...fleetOf(fleetObservation(3, 0)), headline: "</script><script>alert(1)</script>" };
     const page = renderPage(assets, fleet);
     const hash = createHash("sha256").update("show()").digest("base64");
     assert.match(page, /default-src 'none'/);
@@ -30,14 +30,14 @@ describe("a report", () => {
 
 describe("the graph as a file", () => {
   test("of three validators is as recorded, every time", async () => {
-    const { networks } = planFleet(fleetObservation(3, 0));
+    const { networks } = fleetOf(fleetObservation(3, 0));
     const text = renderGraph(bundlePage(), networks);
     assert.equal(renderGraph(bundlePage(), networks), text);
     await expectFile("three.svg", text);
   });
 
   test("of two networks with what is missing, silent and failing is as recorded", async () => {
-    await expectFile("two-networks.svg", renderGraph(assets, planFleet(fleetObservation(20, 6)).networks));
+    await expectFile("two-networks.svg", renderGraph(assets, fleetOf(fleetObservation(20, 6)).networks));
   });
 
   test("says so when there is nothing", () => {

@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import { planFleet } from "../../../cli/report/planFleet.ts";
 import { assessStatus } from "../../../cli/status/assessStatus.ts";
 import { renderStatus } from "../../../cli/status/renderStatus.ts";
 import type { StatusObservation } from "../../../cli/status/observeStatus.ts";
@@ -17,6 +16,7 @@ import {
   statusObservation,
   stellarNode,
 } from "./statusObservation.ts";
+import { fleetOf } from "../report/fleetOf.ts";
 
 function codes(changes: Partial<StatusObservation>): readonly string[] {
   return assessStatus(statusObservation(changes)).findings.map(({ severity, code }) => `${severity} ${code}`);
@@ -306,7 +306,7 @@ describe("what the user may not read", () => {
       /\nwebhook {2}unknown\nlist {5}unknown\nleader {3}unknown\nsources {2}StellarNodes of validators: unknown/,
     );
     assert.match(text, /\nenabled namespaces: unknown\n$/);
-    assert.match(planFleet(observation).headline, /^Nothing wrong was found, but/);
+    assert.match(fleetOf(observation).headline, /^Nothing wrong was found, but/);
   });
 
   test("is no number of pods", () => {

@@ -2,7 +2,6 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { namesIn } from "../../../cli/bug-report/redact.ts";
 import type { ClusterApi } from "../../../cli/cluster/openCluster.ts";
-import { planFleet } from "../../../cli/report/planFleet.ts";
 import { assessStatus } from "../../../cli/status/assessStatus.ts";
 import { keptFields } from "../../../cli/status/keptFields.ts";
 import { observeAgents } from "../../../cli/status/observeAgents.ts";
@@ -12,6 +11,7 @@ import type { ClusterPod } from "../../../lib/kube/KubeObject.ts";
 import { keepFields } from "../../../lib/kube/ObjectFilter.ts";
 import { isKept } from "../../lib/kube/isKept.ts";
 import { recordReads } from "../../lib/kube/recordReads.ts";
+import { fleetOf } from "../report/fleetOf.ts";
 import { podObject, statusObservation, stellarNode } from "./statusObservation.ts";
 
 const { signal } = new AbortController();
@@ -41,7 +41,7 @@ test("the fields that status keeps are all that it, the dashboard and bug-report
     stellarNodes: seen("StellarNode", stellarNode("alpha"), stellarNode("unlisted")),
     endpointSlices: seen("EndpointSlice", slice),
   });
-  for (const read of [assessStatus, planFleet, namesIn]) read(observation);
+  for (const read of [assessStatus, fleetOf, namesIn]) read(observation);
   for (const kind of ["Pod", "StellarNode", "EndpointSlice"] as const) {
     const kept = { ...keptFields[kind].fields, apiVersion: true, kind: true } as const;
     const missing = [...paths[kind]].filter((path) => !isKept(path, kept));

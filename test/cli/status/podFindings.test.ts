@@ -3,7 +3,6 @@ import { describe, test } from "node:test";
 import { nameReplacer, namesIn } from "../../../cli/bug-report/redact.ts";
 import type { ClusterApi } from "../../../cli/cluster/openCluster.ts";
 import { withPeering } from "../../../cli/explain/withPeering.ts";
-import { planFleet } from "../../../cli/report/planFleet.ts";
 import { describeNetwork } from "../../../cli/page/drawNetwork.ts";
 import { assessStatus } from "../../../cli/status/assessStatus.ts";
 import { CoreSearch } from "../../../cli/status/CoreSearch.ts";
@@ -22,6 +21,7 @@ import {
   statusObservation,
   stellarNode,
 } from "./statusObservation.ts";
+import { fleetOf } from "../report/fleetOf.ts";
 
 function seen<T>(...value: readonly T[]) {
   return { state: "seen", value } as const;
@@ -93,9 +93,12 @@ describe("a validator pod that is not listed", () => {
     const observation = statusObservation(beside(pod, { peers: [] }));
     const status = assessStatus(observation);
     assert.match(renderStatus(status, { wide: true }), /validators\/v-0 .* yes .* 0 of 0/);
-    const { headline, networks } = planFleet(observation);
+    const { headline, networks } = fleetOf(observation);
     assert.match(headline, /^1 of \d validators has a problem$/);
-    assert.match(networks.map(describeNetwork).join(), /connections?, 1 validator is apart$/);
+    assert.match(
+      networks.map(describeNetwork).join(),
+      /connections?\. 1 validator is apart from the others\.$/,
+    );
     const injected = {
       kind: "Pod",
       namespace: "validators",
