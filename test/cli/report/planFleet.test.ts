@@ -112,7 +112,7 @@ describe("a fleet for the page", () => {
         ["an agent's status can't be read", "validators/core-005"],
         ["an agent's validators differ from the published list", "validators/core-004"],
         ["an agent can't reach the API server", "validators/core-004"],
-        ["a Core does not pass the health gate", "validators/core-004"],
+        ["a Core is not healthy", "validators/core-004"],
         ["a Core is not connected to all planned peers", "validators/core-000"],
       ],
     );
