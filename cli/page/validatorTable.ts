@@ -137,7 +137,7 @@ export function renderValidators(
       markup(
         "button",
         { type: "button", id: "problems", "aria-pressed": String(onlyProblems) },
-        `With problems (${troubled.length})`,
+        `Needs attention (${troubled.length})`,
       ),
     ),
     markup(

@@ -96,7 +96,7 @@ describe("the command line in the demo's cluster", () => {
     "explain stellar/beta-0": /^Pod stellar\/beta-0: injected by version .*\nexit 0$/,
     "explain stellarnode/beta -n stellar": /^Pod stellar\/beta-0: injected by version .*\nexit 0$/,
     [`explain -f ${path("../../examples/trial-fourth-validator.yaml")}`]: /would be injected[^]*exit 0$/,
-    [`inject --from-cluster -f ${path("../../examples/trial-fourth-validator.yaml")}`]:
+    [`inject --from-cluster --image agent:1 -f ${path("../../examples/trial-fourth-validator.yaml")}`]:
       /name: peer-agent[^]*exit 0$/,
     "link --for other --name demo": /kind: Secret[^]*exit 0$/,
     "rollout --restart=all --dry-run": /(-0 +restart [^]*){4}nothing was changed\.\nexit 0$/,

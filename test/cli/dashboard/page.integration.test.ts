@@ -292,7 +292,10 @@ function lookAtPage(): void {
       },
     ] as const;
     for (const { fleet, hash, name, colorScheme } of pictures) {
-      const page = await open(fleet, { viewport: { width: 1280, height: 720 }, colorScheme });
+      const page = await open(fleet, {
+        viewport: { width: 1280, height: hash === "" ? 760 : 900 },
+        colorScheme,
+      });
       await page.evaluate(`location.hash = ${JSON.stringify(hash)}`);
       if (hash !== "") await see(page, "core.waiting");
       const picture = shrinkPicture(await page.screenshot({ caret: "initial" }));

@@ -43,7 +43,7 @@ function reportOf(self: Peer, all: readonly Peer[], { isFailing }: Troubles, lis
     version: "1.2.3",
     network: self.network,
     view: fails
-      ? { source: "file", reason: "the API has not answered this agent yet", hash: "0".repeat(64) }
+      ? { source: "file", reason: "the API has not answered this agent yet", hash: hashPeers("[]") }
       : { source: "picture", reason: "its answer is up to date", hash: listHash },
     applied: !fails,
     confirmed: !fails,

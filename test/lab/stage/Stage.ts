@@ -8,6 +8,7 @@ import { systemClock } from "../../../lib/runtime/Clock.ts";
 import { eventually, longPatience, patience } from "../eventually.ts";
 import { peersObjects } from "../peersObjects.ts";
 import { Balancer } from "./Balancer.ts";
+import { fillTokenSecrets } from "./fillTokenSecrets.ts";
 import { freePort } from "./freePort.ts";
 import { Kubelet, type Pod, type RunningAgent } from "./Kubelet.ts";
 import { type LocalNode, type LocalPod, nodePeriod } from "./LocalNode.ts";
@@ -275,6 +276,8 @@ export class Stage<Core extends StageCore = StageCore> {
     const report = async (): Promise<never> => {
       for (;;) {
         await local.report(deployment, this.signal);
+        // A Secret that a user wrote may name an account that does not exist.
+        await fillTokenSecrets(this.api, names.namespace, this.signal).catch(() => undefined);
         await systemClock.sleep(nodePeriod, this.signal);
       }
     };
