@@ -144,7 +144,7 @@ describe("the command line beside real agents", () => {
     await agent.exited;
     const { code, output } = await status();
     assert.equal(code, 1);
-    assert.match(output, /^warning agent-unreachable: .*\n {2}stellar\/beta-0: /m);
+    assert.match(output, /^problem agent-not-running: .*\n {2}stellar\/beta-0: .*exit code 137/m);
     assert.match(output, /^stellar\/alpha-0 /m, "the others are shown all the same");
   });
 
