@@ -322,7 +322,7 @@ export class Applier {
     for (const { addresses } of blocked) attempts.forget(addresses);
     const missing = planned
       .filter((contact) => !contact.connection && !blocked.includes(contact))
-      .flatMap((contact) => nextDialTarget(contact, attempts, stale, now) ?? []);
+      .flatMap((contact) => nextDialTarget(contact, attempts, stale) ?? []);
     const { verdict } = health;
     const setting = settings.reload;
     const step = decideStep({

@@ -3,24 +3,20 @@ import type { CoreAttempts } from "./CoreAttempts.ts";
 import type { StaleConnection } from "./drop/StaleConnections.ts";
 import type { DialTarget } from "./TenantDials.ts";
 
-/** Milliseconds after a dial to the advertised address in which the pod's may follow. A silent one takes 5 s. */
-const fallbackWindow = 10_000;
-
 export function dialTargetOf(address: string, { tenants }: Pick<Contact, "tenants">): DialTarget {
   const [ip = "", port = ""] = address.split(":");
   return { ip, port: Number(port), peerString: address, tenants };
 }
 
 /**
- * Where to dial a peer next, if anywhere. A fallback is dialed only right after the advertised address has failed, and
- * not while that answers the agent: otherwise, chance would decide which of them reaches a Core that has just started.
+ * Where to dial a peer next, if anywhere. A fallback is dialed only if the advertised address has failed while the pod
+ * answered the agent: otherwise, chance would decide which of them reaches a Core that has just started.
  * Core logs an error if it is asked for an address that it holds a connection to, even a stale one.
  */
 export function nextDialTarget(
   contact: Contact,
   attempts: Pick<CoreAttempts, "dial" | "next">,
   stale: readonly StaleConnection[],
-  now: number,
 ): DialTarget | undefined {
   const addresses = contact.addresses.filter(
     (each) => !stale.some(({ connection }) => connection.address === each),
@@ -30,8 +26,8 @@ export function nextDialTarget(
   if (!contact.hasFallback || pod === undefined)
     return dialTargetOf(attempts.next(addresses) ?? advertised, contact);
   const lastAt = (address: string): number => attempts.dial(address)?.lastAt ?? -Infinity;
-  const hasFailed = lastAt(advertised) > lastAt(pod) && now - lastAt(advertised) < fallbackWindow;
-  return hasFailed && contact.answer?.address !== advertised
+  const { answer } = contact;
+  return answer?.address === pod && lastAt(advertised) >= answer.since && lastAt(advertised) > lastAt(pod)
     ? { ...dialTargetOf(pod, contact), isFallback: true }
     : dialTargetOf(advertised, contact);
 }

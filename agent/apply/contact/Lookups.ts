@@ -19,6 +19,8 @@ interface Entry<T> {
   readonly failures: number;
   /** In monotonic milliseconds. */
   readonly nextAt: number;
+  /** When the unbroken series of results began, in monotonic milliseconds. */
+  readonly since?: number;
 }
 
 interface LookupsOptions<T> {
@@ -70,6 +72,11 @@ export class Lookups<T> {
     return this.#entries.get(key)?.answer ?? unknown.answer;
   }
 
+  /** Since when the key has had results without a failure, in monotonic milliseconds; infinite if it has none. */
+  since(key: string): number {
+    return this.#entries.get(key)?.since ?? Infinity;
+  }
+
   /** Runs until the signal aborts, then rejects with its reason. */
   async run(signal: AbortSignal): Promise<void> {
     const { clock } = this.#options;
@@ -98,11 +105,12 @@ export class Lookups<T> {
       });
   }
 
-  async #lookUp(key: string, { answer, failures }: Entry<T>, signal: AbortSignal): Promise<void> {
+  async #lookUp(key: string, { answer, failures, since }: Entry<T>, signal: AbortSignal): Promise<void> {
     const { clock, deadline = 5_000, lookUp, random, refresh, retry } = this.#options;
     try {
       const value = await withDeadline(clock, deadline, signal, (inner) => lookUp(key, inner));
-      this.#learn(key, { answer: { value }, failures: 0, nextAt: clock.monotonic() + refresh });
+      const now = clock.monotonic();
+      this.#learn(key, { answer: { value }, failures: 0, nextAt: now + refresh, since: since ?? now });
     } catch (error) {
       signal.throwIfAborted();
       const failure = error instanceof Error ? error.message : String(error);

@@ -20,8 +20,8 @@ export interface Contact {
   /** The second address is its pod's, to be dialed only if the advertised one fails. */
   readonly hasFallback?: boolean;
   readonly connection: CorePeer | undefined;
-  /** The first of its addresses at which a Core answers the agent, and the node id that it claims. */
-  readonly answer?: { readonly address: string; readonly id: string } | undefined;
+  /** The first of its addresses at which a Core answers the agent, the node id that it claims, and since when. */
+  readonly answer?: { readonly address: string; readonly id: string; readonly since: number } | undefined;
   /** Of the Core at its pod's own address, if known. An advertised address may lead to another pod. */
   readonly nodeId?: string | undefined;
   /** Its address leads to this very Core. */
@@ -165,7 +165,10 @@ export class PeerContacts {
         planned: planned.has(peer.peerString),
         addresses,
         hasFallback: addresses.length === 2 && addresses[1] === podAddresses.get(peer.peerString),
-        answer: address === undefined || id === undefined ? undefined : { address, id },
+        answer:
+          address === undefined || id === undefined
+            ? undefined
+            : { address, id, since: this.#ids.since(idKey(peer, address)) },
         connection: pick(addresses, byAddress) ?? pick(ids, byId),
         nodeId: byAddress.get(direct)?.id || answers[addresses.indexOf(direct)]?.value,
         isSelf: this.#leadsHere(peer, addresses, ids),
@@ -195,9 +198,14 @@ export class PeerContacts {
     // An answer outlasts a pending handshake, which may well end in a refusal.
     const isFound = (address: string): boolean => byAddress.get(address)?.authenticated === true;
     const unfound = planned.filter(({ addresses }) => !addresses.some(isFound));
-    const asked = unfound.flatMap(({ addresses, peer }) =>
+    const asked = unfound.flatMap(({ addresses, hasFallback = false, peer }) =>
       addresses
-        .filter((address) => isUnreached(address) || this.#ids.get(idKey(peer, address)).value !== undefined)
+        // A fallback is not dialed before it answers.
+        .filter(
+          (address) =>
+            (hasFallback ? addresses : [address]).some(isUnreached) ||
+            this.#ids.get(idKey(peer, address)).value !== undefined,
+        )
         .map((address) => idKey(peer, address)),
     );
     this.#ids.want(asked.length > 0 ? [...asked, this.#own.peerPort] : []);

@@ -136,25 +136,42 @@ export class DropBackoff {
       // A validator that restarts also loses its connection. One that was displaced is refused again.
       if (cause !== "slots-full" || address !== each.address) return now - at < trial.over;
       this.#fail(validator, "Core gives its slot to peers that it prefers", now);
-    } else if (cause === "remote") {
-      this.#backOff(validator, "one", "the other Core refuses, too", now, "remote-full");
-      this.#fail(validator, "the other Cores refuse, too", now);
-    } else if (cause === undefined && now - at < trial.deadline) return true;
+    } else if (cause === "remote") this.#refusedRemotely(validator, now);
+    else if (cause === undefined && now - at < trial.deadline) return true;
     else this.#fail(validator, "it did not get the free slot", now);
     return false;
   }
 
-  #fail(validator: string, why: string, now: number): void {
+  /** Counts a drop that did not help. True if that was one too many. */
+  #countFailure(now: number): boolean {
     this.#failedAt = [...this.#failedAt.filter((at) => now - at < pause.initial), now];
-    if (this.#failedAt.length >= most.failures) this.#backOff(validator, "all", why, now);
+    return this.#failedAt.length >= most.failures;
   }
 
-  #backOff(validator: string, scope: "one" | "all", why: string, now: number, cause?: RefusalReason): void {
+  #fail(validator: string, why: string, now: number): void {
+    if (this.#countFailure(now)) this.#backOff(validator, "all", why, now);
+  }
+
+  /** The cause is this validator's alone, even if the backoff is for all. */
+  #refusedRemotely(validator: string, now: number): void {
+    const isForAll = this.#countFailure(now);
+    const { until } = this.#backOff(validator, "one", "the other Core refuses, too", now, "remote-full");
+    if (isForAll) this.#forAll = { until };
+  }
+
+  #backOff(
+    validator: string,
+    scope: "one" | "all",
+    why: string,
+    now: number,
+    cause?: RefusalReason,
+  ): Backoff {
     const milliseconds = Math.min(pause.maximum, pause.initial * 2 ** this.#backoffs);
     const backoff = { until: now + milliseconds, cause };
     this.#backoffs += 1;
     if (scope === "all") this.#forAll = backoff;
     else this.#byValidator.set(validator, backoff);
     this.#onBackoff({ validator, why, milliseconds });
+    return backoff;
   }
 }

@@ -11,7 +11,7 @@ import type { ChosenPeers } from "../choosePeers.ts";
 import type { Contact } from "../contact/PeerContacts.ts";
 import type { CoreActions, CoreActionsOptions } from "../CoreActions.ts";
 import type { Step } from "../decideStep.ts";
-import { dialTargetOf } from "../dialTargets.ts";
+import { dialTargetOf, nextDialTarget } from "../dialTargets.ts";
 import { decideDrop, type DropDecision, evidenceLifetime } from "./decideDrop.ts";
 import { describeRefusal, makeRefusal, withRefusal } from "./describeRefusal.ts";
 import { type BackoffNotice, DropBackoff } from "./DropBackoff.ts";
@@ -43,7 +43,7 @@ interface DueDrop {
 }
 
 /** Milliseconds after Core's start in which others may still hold a dead connection with its former pod. */
-const staleWindow = 90_000;
+const staleWindow = 150_000;
 
 /** Milliseconds between two drops of one node id as dead. Other tenants can fake a move. */
 const deadPause = { own: 30_000, foreign: 1_800_000 };
@@ -170,10 +170,14 @@ export class PeerDrops {
     const { clock, settings } = this.#options;
     if (settings.reload === "off" || clock.monotonic() < this.#countAt) return undefined;
     const contact = refused.find(
-      ({ connection, peer: { peerString } }) =>
-        !connection && !this.#isStale(peerString) && (this.#refusals.get(peerString)?.count ?? 0) < 2,
+      ({ answer, connection, peer: { peerString } }) =>
+        !connection &&
+        !this.#stale.some((stale) => stale.connection.address === answer?.address) &&
+        !this.#isStale(peerString) &&
+        (this.#refusals.get(peerString)?.count ?? 0) < 2,
     );
-    return contact?.answer && { do: "dial", peer: dialTargetOf(contact.answer.address, contact) };
+    const peer = contact && nextDialTarget(contact, this.#actions.attempts, this.#stale);
+    return peer && { do: "dial", peer };
   }
 
   #isStale(peerString: string): boolean {
@@ -254,7 +258,13 @@ export class PeerDrops {
       for (const [id, until] of this.#deadUntil) if (until <= now) this.#deadUntil.delete(id);
       this.#deadUntil.set(drop.id, now + (this.#isOwn(peer) ? deadPause.own : deadPause.foreign));
     } else if (isDropped) {
-      this.#backoff.dropped({ validator, ...contact.answer, droppedId: drop.id, at: now });
+      this.#backoff.dropped({
+        validator,
+        id: contact.answer.id,
+        address: contact.answer.address,
+        droppedId: drop.id,
+        at: now,
+      });
       if (before) this.#refusals.dialed(peer.peerString, { ...before, outbound: before.outbound - 1 });
       // At once: within 3 s, Core gives the slot to another peer (OverlayManagerImpl::tick).
       const dial: Step = { do: "dial", peer: dialTargetOf(contact.answer.address, contact) };

@@ -53,8 +53,8 @@ export interface Listing {
 /** In milliseconds. The new Core is cut off until it is found, and a lost node never answers. */
 const probes = { deadline: 2_000, refresh: 10_000, retry: { initial: 1_000, maximum: 1_000 } };
 
-/** Milliseconds after which a connection is known to be alive: Core ends a dead one within 120 s (PEER_STRAGGLER_TIMEOUT). */
-const survival = 180_000;
+/** Milliseconds after which a connection is known to be alive. Dead ones lasted 68 to 140 s (measured, 27.1.0). */
+const survival = 300_000;
 
 /** Seconds by which Core's age of a connection may lag: it is rounded down, and read a moment earlier. */
 const ageTolerance = 3;
@@ -81,7 +81,7 @@ function hasLeft({ peer, podAddress }: Origin, listing: Listing): boolean {
 
 /**
  * Finds Core's connections with pods that their validators have left. If a node vanishes without closing its sockets,
- * Core keeps them for about 70 s (Peer::recurrentTimerExpired in src/overlay/Peer.cpp, v27.1.0), and refuses the same
+ * Core keeps them for a minute or two (Peer::recurrentTimerExpired in src/overlay/Peer.cpp, v27.1.0), and refuses the same
  * node id from the new pod.
  */
 export class StaleConnections {
@@ -127,6 +127,7 @@ export class StaleConnections {
       else if (hasLeft(origin, listing)) {
         origin.leftAt ??= now;
         const found = this.#examine(connection, origin, listing, asked);
+        if (!found) continue;
         const isAlive = found.verdict === "duplicate" ? !isTwoPods(found) : now - origin.leftAt >= survival;
         if (isAlive) this.#origins.delete(id);
         else stale.push(found);
@@ -161,8 +162,13 @@ export class StaleConnections {
     this.#unconnected = unconnected;
   }
 
-  /** Adds the keys that it needs answers for to `asked`. */
-  #examine(connection: CorePeer, former: Origin, listing: Listing, asked: string[]): StaleConnection {
+  /** Adds the keys that it needs answers for to `asked`. Undefined while no pod may be the successor. */
+  #examine(
+    connection: CorePeer,
+    former: Origin,
+    listing: Listing,
+    asked: string[],
+  ): StaleConnection | undefined {
     const ask = (address: string): boolean | undefined => {
       const key = `${connection.id} ${address}`;
       asked.push(key);
@@ -173,7 +179,8 @@ export class StaleConnections {
     // The pod of a Deployment returns under another name.
     const renamed = this.#unconnected.filter((other) => tenantOf(other) === tenantOf(former.peer));
     const candidates = (same ? [same] : renamed).filter((other) => !isNamed(other));
-    const isOldAlive = candidates.length > 0 ? ask(former.podAddress) : undefined;
+    if (candidates.length === 0) return undefined;
+    const isOldAlive = ask(former.podAddress);
     const moved = candidates.find((other) => ask(podAddressOf(other, listing)) === true);
     const verdict = !moved || isOldAlive === undefined ? "unproven" : isOldAlive ? "duplicate" : "dead";
     return { connection, former, successor: moved ?? same, verdict };

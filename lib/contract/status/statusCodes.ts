@@ -101,7 +101,7 @@ export const refusalReasons = {
   "remote-full":
     "the other Core refuses after the handshake: its inbound slots are full, or it has PREFERRED_PEERS_ONLY",
   "remote-stale":
-    "the other Core refuses, probably because it still holds a dead connection to this validator's former pod",
+    "the other Core refuses, probably because it still holds a dead connection to this validator's former pod; if there was none, it has no inbound slot for this one",
   "remote-refuses":
     "the other Core refuses: its inbound slots are full, it has PREFERRED_PEERS_ONLY, their clocks or versions differ, or one has banned the other",
   "stale-connection": "Core refuses it because it still holds a dead connection to its former pod",
@@ -118,10 +118,10 @@ export const refusalCures: Readonly<Record<RefusalReason, string>> = {
   "remote-full":
     "on the other Core, add this validator's key to PREFERRED_PEER_KEYS, or raise MAX_ADDITIONAL_PEER_CONNECTIONS",
   "remote-stale":
-    "wait about 70 s for it to time out; with agent.dropPeers dead or auto, the other agent drops it",
+    "wait a minute or two for it to time out; with agent.dropPeers dead or auto, the other agent drops it",
   "remote-refuses":
     "on the other Core, add this validator's key to PREFERRED_PEER_KEYS, or raise MAX_ADDITIONAL_PEER_CONNECTIONS; its log has the cause",
-  "stale-connection": "wait about 70 s for it to time out, or set agent.dropPeers to dead or auto",
+  "stale-connection": "wait a minute or two for it to time out, or set agent.dropPeers to dead or auto",
   "shared-id": "stop the former pod",
   unknown: "see the logs of both Cores; if slots are full, add each key to the other's PREFERRED_PEER_KEYS",
 };

@@ -163,7 +163,8 @@ describe("an agent whose Core has no free outbound slot", () => {
       assert.ok([1, 2].includes(dropped().length), dropped().join());
       assert.deepEqual(why("v2"), [reason, "backoff"]);
       assert.ok((peer("v2")?.refusal?.retryInSeconds ?? 0) > 0);
-      assert.ok(scene.log.about("core.drop.backoff").length > 0);
+      const backoffs = scene.log.about("core.drop.backoff").length;
+      assert.ok(backoffs > 0 && backoffs <= dropped().length, `${backoffs} backoffs`);
     });
 
   it("stops asking a Core that does not drop", async () => {
@@ -228,13 +229,12 @@ describe("an agent whose peer returns at a new address", () => {
   });
 
   it("drops nothing for a tenant that claims another peer's node id and then moves", async () => {
-    await connected("auto");
-    const [first, second] = ["10.0.2.1", "10.0.2.2"].map((ip) =>
-      makeValidator(9, { namespace: "tenant", ip }),
-    );
+    scene = await new ApplierScene({ validators: 3, environment: { DROP_PEERS: "auto" } }).startHealthy();
+    const first = makeValidator(9, { namespace: "tenant", ip: "10.0.2.1" });
+    const second = makeValidator(9, { namespace: "tenant", ip: "10.0.2.2" });
     const own = [makeValidator(1), makeValidator(3)];
     const claiming = scene.join(first, { key: "v2", passive: true });
-    scene.publish([...own, first]);
+    scene.publish([...own, first]).run();
     await scene.clock.advance(minute);
     assert.equal(peer("v9")?.address, "10.0.0.2:11625");
     claiming.stop();
@@ -276,6 +276,28 @@ describe("the agent of a returning validator", () => {
     scene.publish().run();
     await scene.clock.advance(30_000);
     assert.deepEqual([dropped(), why("v2")], [[], ["remote-stale", undefined]]);
-    assert.doesNotMatch(peer("v2")?.detail ?? "", /slot|clock|ban/);
+    assert.match(
+      peer("v2")?.detail ?? "",
+      /^it answers, but the other Core refuses, probably .* dead connection/,
+    );
+  });
+});
+
+describe("an agent whose peer advertises an address", () => {
+  const advertised = makeValidator(2, { ip: "203.0.113.2" });
+  const pod = makeValidator(2).peerString;
+
+  it("connects there, even if the peer starts just after a dial has failed", async () => {
+    scene = new ApplierScene({ validators: 2 });
+    scene.other(2).stop();
+    scene.network.route(advertised.peerString, () => pod);
+    scene.picture.see([makeValidator(1), advertised], {
+      podAddresses: new Map([[advertised.peerString, pod]]),
+    });
+    scene.core.start();
+    await scene.run().clock.advance(500);
+    scene.join(makeValidator(2), { passive: true });
+    await scene.clock.advance(minute);
+    assert.deepEqual([peer("v2")?.state, scene.dialed().includes(pod)], ["connected", false]);
   });
 });

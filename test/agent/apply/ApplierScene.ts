@@ -63,7 +63,7 @@ export class ApplierScene {
 
   constructor({ environment = {}, core = {}, handshake, validators = 4, wrap }: ApplierSceneOptions = {}) {
     const { clock, log, metrics } = this;
-    this.network = new FakeNetwork({ quorum: 2, handshake });
+    this.network = new FakeNetwork({ quorum: 2, ...(handshake !== undefined && { handshake }) });
     this.peers = Array.from({ length: validators }, (_, index) => makeValidator(index + 1));
     const [own = makeValidator(1), ...others] = this.peers;
     this.core = this.#make(own, core);

@@ -31,7 +31,7 @@ const full = {
 
 /** The dropped node id, or why there is none. */
 function outcome(differing: Partial<DropInput>): string {
-  const { drop, reason } = decideDrop({ ...full, ...differing });
+  const { drop, reason } = decideDrop({ ...full, ...differing } as DropInput);
   return drop?.id ?? reason;
 }
 
@@ -53,7 +53,8 @@ describe("making room", () => {
     ["is first left to the smaller node id", { ownId: "c", sinceFirst: 3_999 }, "waiting"],
     ["falls to the greater node id after 4 s", { ownId: "c", sinceFirst: 4_000 }, "p1"],
   ];
-  for (const [sentence, differing, expected] of cases) it(sentence, () => assert.equal(outcome(differing), expected));
+  for (const [sentence, differing, expected] of cases)
+    it(sentence, () => assert.equal(outcome(differing), expected));
 
   it("leaves others half of the slots, rounded down, and at least one", () => {
     const kept = [1, 2, 3, 4, 5, 8, 9].map((slots) => {
