@@ -32,6 +32,9 @@ ${clusterHelp}
       --report FILE.html      Also write a snapshot of the page that "dashboard" serves.
   -o, --output wide|json|yaml More columns, or machine-readable output; json with --watch prints one line per refresh.
 
+If a Core refuses a validator, and always with -o, the output has the line PREFERRED_PEER_KEYS with the fleet's keys,
+ready to paste into Core's configuration.
+
 This changes nothing. It queries agents through the API server, with your own permissions. The chart's ClusterRole
 RELEASE-viewer grants all required permissions.
 
