@@ -12,7 +12,7 @@ import { runTasks, type Task } from "../lib/runtime/runTasks.ts";
 import { AdmissionEvents } from "./admission/AdmissionEvents.ts";
 import { admissionLimits } from "./admission/admissionLimits.ts";
 import { AdmissionServer } from "./admission/AdmissionServer.ts";
-import { WatchedLimits } from "./admission/WatchedLimits.ts";
+import { WatchedLimits } from "./WatchedLimits.ts";
 import { ProbeServer } from "./admission/ProbeServer.ts";
 import type { WebhookMetrics } from "./admission/WebhookMetrics.ts";
 import { planInjection } from "./inject/planInjection.ts";

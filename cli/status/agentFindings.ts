@@ -5,7 +5,7 @@ import { countQuorumSet, isAtRisk } from "../../lib/contract/status/Quorum.ts";
 import { agentVariables } from "../../lib/contract/settings/agentVariables.ts";
 import { objectKey } from "../../lib/kube/KubeObject.ts";
 import { changedSettings } from "../../webhook/inject/changedSettings.ts";
-import { isOperatorsHelper } from "../../webhook/survey/unlistedPods.ts";
+import { isOperatorsHelper } from "../../webhook/provision/survey/unlistedPods.ts";
 import { seenItems } from "../cluster/observe.ts";
 import { type Finding, notVisible } from "../Finding.ts";
 import { formerAgentFindings } from "./formerAgents.ts";

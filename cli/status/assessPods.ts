@@ -1,7 +1,7 @@
 import type { Peer } from "../../lib/contract/Peer.ts";
 import { type ClusterPod, objectKey } from "../../lib/kube/KubeObject.ts";
 import { hasEnded } from "../../webhook/inject/Pod.ts";
-import { isListedBy } from "../../webhook/survey/unlistedPods.ts";
+import { isListedBy } from "../../webhook/provision/survey/unlistedPods.ts";
 import { seenItems } from "../cluster/observe.ts";
 import { findValidatorObstacle } from "../cluster/podObstacles.ts";
 import { labelFindings } from "./labelFindings.ts";

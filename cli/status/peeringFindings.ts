@@ -4,7 +4,7 @@ import { networkOf } from "../../lib/contract/networks.ts";
 import { type Peer, podsOfNode } from "../../lib/contract/Peer.ts";
 import { objectKey } from "../../lib/kube/KubeObject.ts";
 import { isValidator } from "../../webhook/inject/Pod.ts";
-import { isOperatorsHelper } from "../../webhook/survey/unlistedPods.ts";
+import { isOperatorsHelper } from "../../webhook/provision/survey/unlistedPods.ts";
 import { seenItems } from "../cluster/observe.ts";
 import type { Finding } from "../Finding.ts";
 import type { StatusObservation } from "./observeStatus.ts";

@@ -1,7 +1,7 @@
 import { annotations, labels } from "../../lib/contract/names.ts";
 import { type Peer, podsOfNode } from "../../lib/contract/Peer.ts";
 import { type ClusterPod, objectKey } from "../../lib/kube/KubeObject.ts";
-import { unlistedPods } from "../../webhook/survey/unlistedPods.ts";
+import { unlistedPods } from "../../webhook/provision/survey/unlistedPods.ts";
 import { seenItems } from "../cluster/observe.ts";
 import { nextSteps } from "../explain/nextSteps.ts";
 import { type Finding, notVisible } from "../Finding.ts";

@@ -50,7 +50,7 @@ export const folders: readonly Folder[] = [
       "agent/publish",
     ],
   },
-  { path: "webhook", holds: "settings and wiring", mayImport: ["lib/*", "webhook/*"] },
+  { path: "webhook", holds: "settings, wiring, the namespaces' limits", mayImport: ["lib/*", "webhook/*"] },
   { path: "webhook/admission", holds: "admission reviews", mayImport: ["lib/*", "webhook/inject"] },
   { path: "webhook/inject", holds: "a pod to a patch, pure", mayImport: ["lib/contract"] },
   {
@@ -61,18 +61,18 @@ export const folders: readonly Folder[] = [
   { path: "webhook/tls", holds: "CA, certificates, caBundle", mayImport: ["lib/*", "webhook"] },
   {
     path: "webhook/provision",
-    holds: "copies of the list, agents' rights, linked clusters",
-    mayImport: ["lib/*", "webhook", "webhook/inject", "webhook/policy", "webhook/survey"],
+    holds: "the provisioner: copies of the list, rights, Services, links",
+    mayImport: ["lib/*", "webhook", "webhook/inject", "webhook/policy", "webhook/provision/survey"],
   },
   {
-    path: "webhook/survey",
-    holds: "pods without an agent, or not in the list",
-    mayImport: ["lib/*", "webhook/inject"],
+    path: "webhook/provision/survey",
+    holds: "its survey: pods without an agent, or not in the list",
+    mayImport: ["lib/*", "webhook/inject", "webhook/provision"],
   },
   {
     path: "cli",
     holds: "`inject`, `explain`, `status`, `link`, `dashboard`",
-    mayImport: ["lib/*", "webhook/inject", "webhook/policy", "webhook/survey", "cli/page"],
+    mayImport: ["lib/*", "webhook/inject", "webhook/policy", "webhook/provision/survey", "cli/page"],
   },
   { path: "cli/page", holds: "the dashboard in the browser", mayImport: ["lib/contract"] },
 ];

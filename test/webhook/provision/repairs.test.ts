@@ -4,7 +4,7 @@ import * as fc from "fast-check";
 import { annotations } from "../../../lib/contract/names.ts";
 import type { Lease } from "../../../lib/kube/election/Lease.ts";
 import type { ConfigMap, KubeObject } from "../../../lib/kube/KubeObject.ts";
-import { ListMemory } from "../../../webhook/provision/ListMemory.ts";
+import { ListMemory } from "../../../webhook/provision/observe/ListMemory.ts";
 import { epochLimits, readEpochs } from "../../../webhook/provision/plan/list/epochs.ts";
 import { planLease } from "../../../webhook/provision/plan/list/planLease.ts";
 import { planOriginal } from "../../../webhook/provision/plan/list/planOriginal.ts";

@@ -3,7 +3,7 @@ import type { Clock } from "../../../lib/runtime/Clock.ts";
 import type { Heartbeat } from "../../../lib/runtime/Heartbeat.ts";
 import type { Random } from "../../../lib/runtime/Random.ts";
 import { placeOf, type ProvisionAction } from "../plan/ProvisionAction.ts";
-import type { ActionOutcome } from "../ProvisionReport.ts";
+import type { ActionOutcome } from "../report/ProvisionReport.ts";
 import { ProvisionWriter } from "./ProvisionWriter.ts";
 import { RepairPace } from "./RepairPace.ts";
 import { RetryTimes } from "./RetryTimes.ts";

@@ -1,8 +1,8 @@
-import { parsePeerDocument } from "../../lib/contract/parsePeerDocument.ts";
-import type { EventRecorder } from "../../lib/kube/EventRecorder.ts";
-import { type ClusterPod, type ConfigMap, objectKey } from "../../lib/kube/KubeObject.ts";
-import type { Clock } from "../../lib/runtime/Clock.ts";
-import type { Log } from "../../lib/runtime/Log.ts";
+import { parsePeerDocument } from "../../../lib/contract/parsePeerDocument.ts";
+import type { EventRecorder } from "../../../lib/kube/EventRecorder.ts";
+import { type ClusterPod, type ConfigMap, objectKey } from "../../../lib/kube/KubeObject.ts";
+import type { Clock } from "../../../lib/runtime/Clock.ts";
+import type { Log } from "../../../lib/runtime/Log.ts";
 import { countByNamespace, type PodObservation, regardingPod } from "./surveyPods.ts";
 import { unlistedPods } from "./unlistedPods.ts";
 

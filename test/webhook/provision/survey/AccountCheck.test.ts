@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { ApiError } from "../../../lib/kube/ApiError.ts";
-import type { EventNote } from "../../../lib/kube/EventRecorder.ts";
-import type { KubeApi } from "../../../lib/kube/KubeApi.ts";
-import { AccountCheck, planAccountChecks } from "../../../webhook/provision/AccountCheck.ts";
-import { RecordedLog } from "../../lab/RecordedLog.ts";
-import { VirtualClock } from "../../lab/VirtualClock.ts";
-import { makePod } from "./makePod.ts";
+import { ApiError } from "../../../../lib/kube/ApiError.ts";
+import type { EventNote } from "../../../../lib/kube/EventRecorder.ts";
+import type { KubeApi } from "../../../../lib/kube/KubeApi.ts";
+import { AccountCheck, planAccountChecks } from "../../../../webhook/provision/survey/AccountCheck.ts";
+import { RecordedLog } from "../../../lab/RecordedLog.ts";
+import { VirtualClock } from "../../../lab/VirtualClock.ts";
+import { makePod } from "../makePod.ts";
 
 const a = { namespace: "one", name: "validator" };
 

@@ -1,12 +1,12 @@
-import { ApiError } from "../../lib/kube/ApiError.ts";
-import type { EventRecorder } from "../../lib/kube/EventRecorder.ts";
-import type { KubeApi } from "../../lib/kube/KubeApi.ts";
-import type { ClusterPod } from "../../lib/kube/KubeObject.ts";
-import type { Clock } from "../../lib/runtime/Clock.ts";
-import type { Log } from "../../lib/runtime/Log.ts";
-import type { PodObservation } from "../survey/surveyPods.ts";
-import { type ServiceAccount, readServiceAccount } from "./plan/ProvisionObservation.ts";
-import type { ProvisionMetrics } from "./ProvisionReport.ts";
+import { ApiError } from "../../../lib/kube/ApiError.ts";
+import type { EventRecorder } from "../../../lib/kube/EventRecorder.ts";
+import type { KubeApi } from "../../../lib/kube/KubeApi.ts";
+import type { ClusterPod } from "../../../lib/kube/KubeObject.ts";
+import type { Clock } from "../../../lib/runtime/Clock.ts";
+import type { Log } from "../../../lib/runtime/Log.ts";
+import type { PodObservation } from "./surveyPods.ts";
+import { type ServiceAccount, readServiceAccount } from "../plan/ProvisionObservation.ts";
+import type { ProvisionMetrics } from "../report/ProvisionReport.ts";
 
 /** `namespace/name` */
 function accountKey({ namespace, name }: ServiceAccount): string {

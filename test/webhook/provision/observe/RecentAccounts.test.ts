@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
-import { RecentAccounts } from "../../../webhook/provision/RecentAccounts.ts";
+import { RecentAccounts } from "../../../../webhook/provision/observe/RecentAccounts.ts";
 
 it("a service account counts for a minute longer than its last pod", () => {
   const linger = new RecentAccounts();

@@ -1,8 +1,8 @@
-import { labels } from "../../lib/contract/names.ts";
-import type { ProvisionError } from "../../lib/contract/status/ProvisionError.ts";
-import type { ApiError } from "../../lib/kube/ApiError.ts";
-import type { Lease } from "../../lib/kube/election/Lease.ts";
-import type { Collection, KubeApi } from "../../lib/kube/KubeApi.ts";
+import { labels } from "../../../lib/contract/names.ts";
+import type { ProvisionError } from "../../../lib/contract/status/ProvisionError.ts";
+import type { ApiError } from "../../../lib/kube/ApiError.ts";
+import type { Lease } from "../../../lib/kube/election/Lease.ts";
+import type { Collection, KubeApi } from "../../../lib/kube/KubeApi.ts";
 import type {
   ClusterPod,
   ConfigMap,
@@ -11,23 +11,23 @@ import type {
   NetworkPolicy,
   RoleBinding,
   Service,
-} from "../../lib/kube/KubeObject.ts";
-import { Reflector } from "../../lib/kube/reflector/Reflector.ts";
-import { inNamespaces, ReflectorSet } from "../../lib/kube/reflector/ReflectorSet.ts";
-import type { Clock } from "../../lib/runtime/Clock.ts";
-import type { Random } from "../../lib/runtime/Random.ts";
-import { runTasks } from "../../lib/runtime/runTasks.ts";
+} from "../../../lib/kube/KubeObject.ts";
+import { Reflector } from "../../../lib/kube/reflector/Reflector.ts";
+import { inNamespaces, ReflectorSet } from "../../../lib/kube/reflector/ReflectorSet.ts";
+import type { Clock } from "../../../lib/runtime/Clock.ts";
+import type { Random } from "../../../lib/runtime/Random.ts";
+import { runTasks } from "../../../lib/runtime/runTasks.ts";
 import type { PodObservation } from "../survey/surveyPods.ts";
-import type { LinkedClusters } from "./links/LinkedClusters.ts";
+import type { LinkedClusters } from "../links/LinkedClusters.ts";
 import type { ListMemory } from "./ListMemory.ts";
-import type { ListCopy } from "./plan/list/ListCopy.ts";
-import { ownLabels } from "./plan/ProvisionAction.ts";
+import type { ListCopy } from "../plan/list/ListCopy.ts";
+import { ownLabels } from "../plan/ProvisionAction.ts";
 import {
   type LinksObservation,
   type ProvisionObservation,
   type ProvisionSettings,
   readServiceAccount,
-} from "./plan/ProvisionObservation.ts";
+} from "../plan/ProvisionObservation.ts";
 import { RecentAccounts } from "./RecentAccounts.ts";
 
 export interface ProvisionViewOptions {

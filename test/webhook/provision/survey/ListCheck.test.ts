@@ -1,15 +1,15 @@
 import assert from "node:assert/strict";
 import { afterEach, describe, it } from "node:test";
-import { labels } from "../../../lib/contract/names.ts";
-import type { Peer } from "../../../lib/contract/Peer.ts";
-import { renderPeers } from "../../../lib/contract/renderPeers.ts";
-import type { EventNote } from "../../../lib/kube/EventRecorder.ts";
-import type { ClusterPod } from "../../../lib/kube/KubeObject.ts";
-import { ListCheck } from "../../../webhook/survey/ListCheck.ts";
-import { unlistedPods } from "../../../webhook/survey/unlistedPods.ts";
-import { RecordedLog } from "../../lab/RecordedLog.ts";
-import { VirtualClock } from "../../lab/VirtualClock.ts";
-import { makePod } from "../provision/makePod.ts";
+import { labels } from "../../../../lib/contract/names.ts";
+import type { Peer } from "../../../../lib/contract/Peer.ts";
+import { renderPeers } from "../../../../lib/contract/renderPeers.ts";
+import type { EventNote } from "../../../../lib/kube/EventRecorder.ts";
+import type { ClusterPod } from "../../../../lib/kube/KubeObject.ts";
+import { ListCheck } from "../../../../webhook/provision/survey/ListCheck.ts";
+import { unlistedPods } from "../../../../webhook/provision/survey/unlistedPods.ts";
+import { RecordedLog } from "../../../lab/RecordedLog.ts";
+import { VirtualClock } from "../../../lab/VirtualClock.ts";
+import { makePod } from "../makePod.ts";
 
 function entry(name: string, changes: Partial<Peer> = {}): Peer {
   const address = { ip: "10.0.0.1", port: 11_625, peerString: "10.0.0.1:11625" };

@@ -1,13 +1,13 @@
-import { labels } from "../../lib/contract/names.ts";
-import type { Collection, KubeApi } from "../../lib/kube/KubeApi.ts";
-import type { KubeObject } from "../../lib/kube/KubeObject.ts";
-import { type Cache, inNamespaces, ReflectorSet, type Watch } from "../../lib/kube/reflector/ReflectorSet.ts";
-import type { Clock } from "../../lib/runtime/Clock.ts";
-import type { Log } from "../../lib/runtime/Log.ts";
-import type { Random } from "../../lib/runtime/Random.ts";
-import { readLimitRange } from "../inject/resources/LimitRange.ts";
-import type { NamespaceLimits } from "../inject/resources/findObstacles.ts";
-import { readResourceQuota } from "../inject/resources/ResourceQuota.ts";
+import { labels } from "../lib/contract/names.ts";
+import type { Collection, KubeApi } from "../lib/kube/KubeApi.ts";
+import type { KubeObject } from "../lib/kube/KubeObject.ts";
+import { type Cache, inNamespaces, ReflectorSet, type Watch } from "../lib/kube/reflector/ReflectorSet.ts";
+import type { Clock } from "../lib/runtime/Clock.ts";
+import type { Log } from "../lib/runtime/Log.ts";
+import type { Random } from "../lib/runtime/Random.ts";
+import { readLimitRange } from "./inject/resources/LimitRange.ts";
+import type { NamespaceLimits } from "./inject/resources/findObstacles.ts";
+import { readResourceQuota } from "./inject/resources/ResourceQuota.ts";
 
 export interface WatchedLimitsOptions {
   readonly api: KubeApi;

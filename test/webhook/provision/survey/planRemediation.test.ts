@@ -1,16 +1,16 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import * as fc from "fast-check";
-import { labels } from "../../../lib/contract/names.ts";
-import type { ClusterPod } from "../../../lib/kube/KubeObject.ts";
+import { labels } from "../../../../lib/contract/names.ts";
+import type { ClusterPod } from "../../../../lib/kube/KubeObject.ts";
 import {
   describeEviction,
   type Eviction,
   forgetReplaced,
   planRemediation,
   type RemediationPlan,
-} from "../../../webhook/survey/planRemediation.ts";
-import { makePod, type PodTraits } from "../provision/makePod.ts";
+} from "../../../../webhook/provision/survey/planRemediation.ts";
+import { makePod, type PodTraits } from "../makePod.ts";
 
 const network = (name: string) => ({ labels: { [labels.network]: name } });
 

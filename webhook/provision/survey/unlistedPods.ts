@@ -1,8 +1,8 @@
-import { labels } from "../../lib/contract/names.ts";
-import { isHelperName } from "../../lib/contract/operatorHelpers.ts";
-import { type Peer, podsOfNode } from "../../lib/contract/Peer.ts";
-import type { ClusterPod } from "../../lib/kube/KubeObject.ts";
-import { hasEnded, isValidator } from "../inject/Pod.ts";
+import { labels } from "../../../lib/contract/names.ts";
+import { isHelperName } from "../../../lib/contract/operatorHelpers.ts";
+import { type Peer, podsOfNode } from "../../../lib/contract/Peer.ts";
+import type { ClusterPod } from "../../../lib/kube/KubeObject.ts";
+import { hasEnded, isValidator } from "../../inject/Pod.ts";
 
 /**
  * The keys under which an entry stands for a pod. A StellarNode's entry stands for both pods of a blue/green upgrade.

@@ -1,15 +1,15 @@
-import { ApiError } from "../../lib/kube/ApiError.ts";
-import type { Lease } from "../../lib/kube/election/Lease.ts";
-import type { EventRecorder } from "../../lib/kube/EventRecorder.ts";
-import type { KubeApi } from "../../lib/kube/KubeApi.ts";
-import type { ClusterPod } from "../../lib/kube/KubeObject.ts";
-import type { Clock } from "../../lib/runtime/Clock.ts";
-import type { Log } from "../../lib/runtime/Log.ts";
-import type { Notifier } from "../../lib/runtime/Notifier.ts";
-import { describeOutdatedAgent } from "../inject/describeOutdatedAgent.ts";
-import type { InjectionSettings } from "../inject/injectionSettings.ts";
-import type { planInjection } from "../inject/planInjection.ts";
-import type { NamespaceLimits } from "../inject/resources/findObstacles.ts";
+import { ApiError } from "../../../lib/kube/ApiError.ts";
+import type { Lease } from "../../../lib/kube/election/Lease.ts";
+import type { EventRecorder } from "../../../lib/kube/EventRecorder.ts";
+import type { KubeApi } from "../../../lib/kube/KubeApi.ts";
+import type { ClusterPod } from "../../../lib/kube/KubeObject.ts";
+import type { Clock } from "../../../lib/runtime/Clock.ts";
+import type { Log } from "../../../lib/runtime/Log.ts";
+import type { Notifier } from "../../../lib/runtime/Notifier.ts";
+import { describeOutdatedAgent } from "../../inject/describeOutdatedAgent.ts";
+import type { InjectionSettings } from "../../inject/injectionSettings.ts";
+import type { planInjection } from "../../inject/planInjection.ts";
+import type { NamespaceLimits } from "../../inject/resources/findObstacles.ts";
 import {
   describeEviction,
   forgetReplaced,

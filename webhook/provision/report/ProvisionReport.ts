@@ -1,13 +1,13 @@
-import type { LinkStatus } from "../../lib/contract/status/LinkStatus.ts";
-import type { ProvisionError } from "../../lib/contract/status/ProvisionError.ts";
-import type { ApiError } from "../../lib/kube/ApiError.ts";
-import type { EventNote, EventRecorder } from "../../lib/kube/EventRecorder.ts";
-import type { KubeObject } from "../../lib/kube/KubeObject.ts";
-import type { EventName, Log } from "../../lib/runtime/Log.ts";
+import type { LinkStatus } from "../../../lib/contract/status/LinkStatus.ts";
+import type { ProvisionError } from "../../../lib/contract/status/ProvisionError.ts";
+import type { ApiError } from "../../../lib/kube/ApiError.ts";
+import type { EventNote, EventRecorder } from "../../../lib/kube/EventRecorder.ts";
+import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
+import type { EventName, Log } from "../../../lib/runtime/Log.ts";
 import type { ListCheckMetrics } from "../survey/ListCheck.ts";
 import type { SurveyMetrics } from "../survey/Surveyor.ts";
-import { type CrowdedNamespace, accountLimit } from "./plan/planBindings.ts";
-import { type ProvisionAction, type ProvisionOutcome, placeOf } from "./plan/ProvisionAction.ts";
+import { type CrowdedNamespace, accountLimit } from "../plan/planBindings.ts";
+import { type ProvisionAction, type ProvisionOutcome, placeOf } from "../plan/ProvisionAction.ts";
 
 /** The number of objects that the provisioner can't keep as they should be, by cause. */
 export interface ProblemCounts {

@@ -1,4 +1,4 @@
-import type { ServiceAccount } from "./plan/ProvisionObservation.ts";
+import type { ServiceAccount } from "../plan/ProvisionObservation.ts";
 
 /** Milliseconds; longer than a StatefulSet takes to recreate a pod. */
 const linger = 60_000;

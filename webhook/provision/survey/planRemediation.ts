@@ -1,10 +1,10 @@
-import { labels, names, prefix } from "../../lib/contract/names.ts";
-import { publicNetwork } from "../../lib/contract/networks.ts";
-import { readRecord } from "../../lib/contract/readFields.ts";
-import type { Lease } from "../../lib/kube/election/Lease.ts";
-import type { ClusterPod } from "../../lib/kube/KubeObject.ts";
-import { meshProxies } from "../inject/agentContainer.ts";
-import { hasCompleted, hasEnded, isValidator, wantsAgent } from "../inject/Pod.ts";
+import { labels, names, prefix } from "../../../lib/contract/names.ts";
+import { publicNetwork } from "../../../lib/contract/networks.ts";
+import { readRecord } from "../../../lib/contract/readFields.ts";
+import type { Lease } from "../../../lib/kube/election/Lease.ts";
+import type { ClusterPod } from "../../../lib/kube/KubeObject.ts";
+import { meshProxies } from "../../inject/agentContainer.ts";
+import { hasCompleted, hasEnded, isValidator, wantsAgent } from "../../inject/Pod.ts";
 import type { PodObservation, PodSurvey } from "./surveyPods.ts";
 
 /** An evicted pod, as the next leader must know it. */

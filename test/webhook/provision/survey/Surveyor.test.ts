@@ -1,16 +1,16 @@
 import assert from "node:assert/strict";
 import { afterEach, describe, it } from "node:test";
-import { labels } from "../../../lib/contract/names.ts";
-import { ApiError } from "../../../lib/kube/ApiError.ts";
-import { LeaderElector } from "../../../lib/kube/election/LeaderElector.ts";
-import type { KubeApi, WriteOptions } from "../../../lib/kube/KubeApi.ts";
-import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
-import { systemRandom } from "../../../lib/runtime/Random.ts";
-import { MemoryApi } from "../../lab/memory-api/MemoryApi.ts";
-import { RecordedLog } from "../../lab/RecordedLog.ts";
-import { VirtualClock } from "../../lab/VirtualClock.ts";
-import { makePod, type PodTraits } from "../provision/makePod.ts";
-import { RunningProvisioner } from "../provision/RunningProvisioner.ts";
+import { labels } from "../../../../lib/contract/names.ts";
+import { ApiError } from "../../../../lib/kube/ApiError.ts";
+import { LeaderElector } from "../../../../lib/kube/election/LeaderElector.ts";
+import type { KubeApi, WriteOptions } from "../../../../lib/kube/KubeApi.ts";
+import type { KubeObject } from "../../../../lib/kube/KubeObject.ts";
+import { systemRandom } from "../../../../lib/runtime/Random.ts";
+import { MemoryApi } from "../../../lab/memory-api/MemoryApi.ts";
+import { RecordedLog } from "../../../lab/RecordedLog.ts";
+import { VirtualClock } from "../../../lab/VirtualClock.ts";
+import { makePod, type PodTraits } from "../makePod.ts";
+import { RunningProvisioner } from "../RunningProvisioner.ts";
 
 const [minute, hour] = [60_000, 3_600_000];
 

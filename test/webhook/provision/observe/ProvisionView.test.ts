@@ -1,13 +1,16 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import type { Collection, KubeApi, ListOptions } from "../../../lib/kube/KubeApi.ts";
-import { ApiError } from "../../../lib/kube/ApiError.ts";
-import { ListMemory } from "../../../webhook/provision/ListMemory.ts";
-import { ProvisionView, type ProvisionViewOptions } from "../../../webhook/provision/ProvisionView.ts";
-import { TroubledApi } from "../../lab/TroubledApi.ts";
-import { MemoryApi } from "../../lab/memory-api/MemoryApi.ts";
-import { VirtualClock } from "../../lab/VirtualClock.ts";
-import { provisionSettings } from "./emptyCluster.ts";
+import type { Collection, KubeApi, ListOptions } from "../../../../lib/kube/KubeApi.ts";
+import { ApiError } from "../../../../lib/kube/ApiError.ts";
+import { ListMemory } from "../../../../webhook/provision/observe/ListMemory.ts";
+import {
+  ProvisionView,
+  type ProvisionViewOptions,
+} from "../../../../webhook/provision/observe/ProvisionView.ts";
+import { TroubledApi } from "../../../lab/TroubledApi.ts";
+import { MemoryApi } from "../../../lab/memory-api/MemoryApi.ts";
+import { VirtualClock } from "../../../lab/VirtualClock.ts";
+import { provisionSettings } from "../emptyCluster.ts";
 
 const settings = { ...provisionSettings, apiPorts: [6443] };
 
