@@ -2,7 +2,7 @@
 import { labels } from "../../lib/contract/names.ts";
 import { type ClusterPod, type KubeObject, objectKey } from "../../lib/kube/KubeObject.ts";
 import { matchesSelector } from "../../lib/kube/matchesSelector.ts";
-import { hasEnded, injectionWish, isValidator } from "../../webhook/inject/Pod.ts";
+import { hasEnded, injectionLabel, isValidator } from "../../webhook/inject/Pod.ts";
 import { describeSelector } from "../cluster/Installation.ts";
 import { seenItems } from "../cluster/observe.ts";
 import { nextSteps } from "../explain/nextSteps.ts";
@@ -92,7 +92,7 @@ function findNotEnabled(
 }
 
 function isWanting(pod: ClusterPod): boolean {
-  const wish = injectionWish(pod);
+  const wish = injectionLabel(pod);
   return !hasEnded(pod) && wish !== "disabled" && (isValidator(pod) || wish === "enabled");
 }
 

@@ -66,13 +66,13 @@ export function isValidator({ metadata }: Pick<Pod, "metadata">): boolean {
 }
 
 /** A pod's injection label, in lower case. */
-export function injectionWish({ metadata }: Pick<Pod, "metadata">): string | undefined {
+export function injectionLabel({ metadata }: Pick<Pod, "metadata">): string | undefined {
   return metadata?.labels?.[labels.injection]?.toLowerCase();
 }
 
 /** Whether the pod's labels ask for an agent. A misspelled injection label asks, too. */
 export function wantsAgent(pod: Pick<Pod, "metadata">): boolean {
-  const wish = injectionWish(pod);
+  const wish = injectionLabel(pod);
   return wish === undefined ? isValidator(pod) : wish !== "disabled";
 }
 

@@ -1,6 +1,6 @@
 import { labels, names } from "../../lib/contract/names.ts";
 import type { InjectionContext, SkipReason } from "./InjectionDecision.ts";
-import { injectionWish, type Pod, wantsAgent } from "./Pod.ts";
+import { injectionLabel, type Pod, wantsAgent } from "./Pod.ts";
 
 export interface Ineligibility {
   readonly reason: SkipReason;
@@ -34,7 +34,7 @@ function isAgentPresent(pod: Pod): boolean {
 
 function fromLabels(pod: Pod): Ineligibility | undefined {
   const own = pod.metadata?.labels ?? {};
-  const wish = injectionWish(pod);
+  const wish = injectionLabel(pod);
   if (wish === "disabled")
     return { reason: "pod-disabled", detail: `label ${labels.injection} is "disabled" on the pod` };
   if (own[labels.injected] === "true" && isAgentPresent(pod))

@@ -10,7 +10,7 @@ import { runTasks } from "../../lib/runtime/runTasks.ts";
 import type { InjectionSettings } from "../inject/injectionSettings.ts";
 import type { NamespaceLimits } from "../inject/resources/findObstacles.ts";
 import { foldLimits } from "../policy/foldLimits.ts";
-import { RetryTimes } from "./write/RetryTimes.ts";
+import { RetryBackoff } from "./write/RetryBackoff.ts";
 
 export interface ParameterLimitsOptions {
   readonly api: KubeApi;
@@ -46,7 +46,7 @@ const fieldManager = "stellar-peer-discovery-limits";
 export class ParameterLimits {
   readonly #options: ParameterLimitsOptions;
   readonly #parameter: Reflector<ConfigMap>;
-  readonly #retries: RetryTimes;
+  readonly #retries: RetryBackoff;
   #written = "";
   /** The last write was refused, and the log says so. */
   #refused = false;
@@ -54,7 +54,7 @@ export class ParameterLimits {
 
   constructor(options: ParameterLimitsOptions) {
     this.#options = options;
-    this.#retries = new RetryTimes(options.random);
+    this.#retries = new RetryBackoff(options.random);
     const { parameter: name, settings, changed } = options;
     this.#parameter = new Reflector<ConfigMap>({
       ...options,

@@ -22,7 +22,7 @@ import { ListMemory } from "./observe/ListMemory.ts";
 import { findCrowdedNamespaces } from "./plan/planBindings.ts";
 import { copiesWaitFor, type CopyObstacle, findCopyObstacle } from "./plan/list/planCopies.ts";
 import { planProvision } from "./plan/planProvision.ts";
-import { isOwn, placeOf } from "./plan/ProvisionAction.ts";
+import { isOwn, objectId } from "./plan/ProvisionAction.ts";
 import type { ProvisionObservation, ProvisionSettings } from "./plan/ProvisionObservation.ts";
 import { type ProvisionMetrics, ProvisionReport, noProblems } from "./report/ProvisionReport.ts";
 import { ProvisionView } from "./observe/ProvisionView.ts";
@@ -53,7 +53,7 @@ export interface ProvisionerStatus {
   readonly leading: boolean;
   /** Enabled namespaces at the last look. */
   readonly namespaces: readonly string[];
-  /** Places (placeOf) that objects of others take, and places that can't be written. */
+  /** Places (objectId) that objects of others take, and places that can't be written. */
   readonly foreign: readonly string[];
   readonly failed: readonly string[];
 }
@@ -209,7 +209,7 @@ export class Provisioner {
     this.#reportObstacle(findCopyObstacle(observed));
     const actions = planProvision(observed, this.#settings);
     const round = await this.#runner.run(actions, signal);
-    this.#report.add(round.outcomes, new Set(actions.map(({ object }) => placeOf(object))));
+    this.#report.add(round.outcomes, new Set(actions.map(({ object }) => objectId(object))));
     this.#report.addContested(round.withheld, this.#runner.contested());
     this.#report.addCrowded(findCrowdedNamespaces(observed), this.#settings.roles.events);
     metrics.namespaces(observed.namespaces.length);

@@ -9,8 +9,8 @@ import { Notifier } from "../../../lib/runtime/Notifier.ts";
 import type { Random } from "../../../lib/runtime/Random.ts";
 import { runTasks } from "../../../lib/runtime/runTasks.ts";
 import { chooseMirrored, type MirrorChoice } from "./chooseMirrored.ts";
-import { explainFailure, type LinkTrouble, troubleOf } from "./explainFailure.ts";
-import { PacedReader } from "./PacedReader.ts";
+import { explainFailure, type LinkFault, faultOf } from "./explainFailure.ts";
+import { RateLimitedReader } from "./RateLimitedReader.ts";
 import { type LinkedList, readLinkedList } from "./readLinkedList.ts";
 import { type Link, readLink } from "./readLink.ts";
 
@@ -47,7 +47,7 @@ export class LinkedCluster {
   readonly #changed = new Notifier();
   #data = "";
   /** Undefined until the Secret is known. */
-  #link: Link | LinkTrouble | undefined;
+  #link: Link | LinkFault | undefined;
   /** What the last readable link says: a broken Secret takes no validators away. */
   #mirrorsAll = false;
   #choice: MirrorChoice | undefined;
@@ -55,7 +55,7 @@ export class LinkedCluster {
   #remote: Reflector<ConfigMap> | undefined;
   #list: LinkedList | undefined;
   /** What is wrong with the list that is stored there now. */
-  #fault: LinkTrouble | undefined;
+  #fault: LinkFault | undefined;
   /** When `#list` was last known to be current, in monotonic milliseconds. */
   #provenAt = -Infinity;
 
@@ -102,7 +102,7 @@ export class LinkedCluster {
   }
 
   /** Why the list is not current; undefined if it is, or nothing is known yet. */
-  trouble(): LinkTrouble | undefined {
+  trouble(): LinkFault | undefined {
     const link = this.#link;
     if (!link || "problem" in link) return link;
     const failure = this.#remote?.failure();
@@ -127,7 +127,7 @@ export class LinkedCluster {
     if (data === this.#data) return;
     this.#data = data;
     this.#choice = undefined;
-    this.#link = secret ? readLink(secret) : troubleOf("no-secret");
+    this.#link = secret ? readLink(secret) : faultOf("no-secret");
     if ("mirrorsAll" in this.#link) this.#mirrorsAll = this.#link.mirrorsAll;
     if (!secret) {
       this.#mirrorsAll = false;
@@ -155,7 +155,7 @@ export class LinkedCluster {
     this.#fault = undefined;
     const remote = new Reflector<ConfigMap>({
       ...this.#options,
-      api: new PacedReader(api, this.#options.clock),
+      api: new RateLimitedReader(api, this.#options.clock),
       collection: { apiVersion: "v1", kind: "ConfigMap", ...link.list },
       maxAge: watchDuration,
       relistOnFailure: true,
@@ -179,7 +179,7 @@ export class LinkedCluster {
 
   /** For an answer that nothing here expects. Reads again after a minute, or when the link changes. */
   async #endure(failure: unknown, signal: AbortSignal): Promise<void> {
-    this.#fault = troubleOf("bad-list", failure instanceof Error ? failure.message : String(failure));
+    this.#fault = faultOf("bad-list", failure instanceof Error ? failure.message : String(failure));
     this.#options.onChange();
     await this.#changed.wait(this.#options.clock, idle, signal);
   }

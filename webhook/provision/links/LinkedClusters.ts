@@ -5,7 +5,7 @@ import type { Log } from "../../../lib/runtime/Log.ts";
 import { type Task, runTasks } from "../../../lib/runtime/runTasks.ts";
 import type { LinkObservation } from "../plan/ProvisionObservation.ts";
 import { describeOmitted, type MirrorChoice, mostMirrored } from "./chooseMirrored.ts";
-import { type LinkTrouble, troubleOf } from "./explainFailure.ts";
+import { type LinkFault, faultOf } from "./explainFailure.ts";
 import { LinkedCluster, type LinkedClusterOptions } from "./LinkedCluster.ts";
 
 export interface LinkedClustersOptions extends Omit<LinkedClusterOptions, "name"> {
@@ -59,7 +59,7 @@ export class LinkedClusters {
     return this.#clusters.map((cluster) => {
       const { expiresAt, list, name } = cluster;
       const age = cluster.age();
-      const trouble = this.#troubleOf(cluster);
+      const trouble = this.#faultOf(cluster);
       const { mirrored = [], omitted = [] } = this.#choiceOf(cluster) ?? {};
       return {
         cluster: name,
@@ -83,15 +83,15 @@ export class LinkedClusters {
   }
 
   /** A link that must not be used, although it works. */
-  #mistakeOf(cluster: LinkedCluster): LinkTrouble | undefined {
+  #mistakeOf(cluster: LinkedCluster): LinkFault | undefined {
     const uid = cluster.list?.uid;
     if (uid === undefined) return undefined;
-    if (uid === this.#ownList) return troubleOf("itself");
+    if (uid === this.#ownList) return faultOf("itself");
     const first = this.#clusters.find(({ list }) => list?.uid === uid);
-    return first === cluster ? undefined : troubleOf("repeated", first?.name);
+    return first === cluster ? undefined : faultOf("repeated", first?.name);
   }
 
-  #troubleOf(cluster: LinkedCluster): LinkTrouble | undefined {
+  #faultOf(cluster: LinkedCluster): LinkFault | undefined {
     return this.#mistakeOf(cluster) ?? cluster.trouble();
   }
 

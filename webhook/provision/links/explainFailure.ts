@@ -1,7 +1,7 @@
 import { type LinkProblem, linkProblems } from "../../../lib/contract/status/statusCodes.ts";
 import type { ApiError } from "../../../lib/kube/ApiError.ts";
 
-export interface LinkTrouble {
+export interface LinkFault {
   readonly problem: LinkProblem;
   /** A sentence. */
   readonly detail: string;
@@ -10,7 +10,7 @@ export interface LinkTrouble {
 /** Characters of a cause. It may quote another cluster, and goes into the log, Events and `status`. */
 const longestCause = 400;
 
-export function troubleOf(problem: LinkProblem, cause = ""): LinkTrouble {
+export function faultOf(problem: LinkProblem, cause = ""): LinkFault {
   const meaning = linkProblems[problem];
   const short = cause.length > longestCause ? `${cause.slice(0, longestCause)}…` : cause;
   const printable = short.replaceAll(/\p{Cc}+/gu, " ");
@@ -25,10 +25,10 @@ function codeOf(cause: unknown): string {
 }
 
 /** Explains why a linked cluster's API server gives no list. */
-export function explainFailure({ cause, message, status }: ApiError, isExpired: boolean): LinkTrouble {
-  if (status === 401 && isExpired) return troubleOf("expired");
-  if (status === 401 || status === 403) return troubleOf("refused", message);
+export function explainFailure({ cause, message, status }: ApiError, isExpired: boolean): LinkFault {
+  if (status === 401 && isExpired) return faultOf("expired");
+  if (status === 401 || status === 403) return faultOf("refused", message);
   // What follows a semicolon is advice to people who run Node.
-  if (certificateCode.test(codeOf(cause))) return troubleOf("untrusted", message.split(";")[0]);
-  return troubleOf("unreachable", message);
+  if (certificateCode.test(codeOf(cause))) return faultOf("untrusted", message.split(";")[0]);
+  return faultOf("unreachable", message);
 }

@@ -3,7 +3,7 @@ import { names } from "../../../lib/contract/names.ts";
 import { type Fields, readFields } from "../../../lib/contract/readFields.ts";
 import type { KubeConnection } from "../../../lib/kube/KubeConnection.ts";
 import type { Secret } from "../../../lib/kube/KubeObject.ts";
-import { type LinkTrouble, troubleOf } from "./explainFailure.ts";
+import { type LinkFault, faultOf } from "./explainFailure.ts";
 
 /** The way to another cluster's list, as `kubectl stellar-peers link` prints it. */
 export interface Link {
@@ -70,7 +70,7 @@ function readKubeconfig(text: string): Pick<Link, "connection" | "expiresAt"> & 
 }
 
 /** Reads the Secret of a link, or explains why it can't be used. */
-export function readLink({ data = {} }: Secret): Link | LinkTrouble {
+export function readLink({ data = {} }: Secret): Link | LinkFault {
   const decode = (key: string): string =>
     Buffer.from(data[key] ?? "", "base64")
       .toString("utf8")
@@ -82,6 +82,6 @@ export function readLink({ data = {} }: Secret): Link | LinkTrouble {
   } catch (error) {
     // Further lines of a YAML error quote the text, and so the token.
     const [cause] = (error instanceof Error ? error.message : String(error)).split("\n");
-    return troubleOf("bad-secret", cause);
+    return faultOf("bad-secret", cause);
   }
 }

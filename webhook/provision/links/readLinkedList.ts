@@ -3,7 +3,7 @@ import type { Peer } from "../../../lib/contract/Peer.ts";
 import { readRecord } from "../../../lib/contract/readFields.ts";
 import type { ConfigMap } from "../../../lib/kube/KubeObject.ts";
 import { hashMatches } from "../plan/list/listIntegrity.ts";
-import { type LinkTrouble, troubleOf } from "./explainFailure.ts";
+import { type LinkFault, faultOf } from "./explainFailure.ts";
 
 /** The list of a linked cluster. */
 export interface LinkedList {
@@ -22,17 +22,16 @@ function textsOf(data: unknown): Readonly<Record<string, string>> {
 }
 
 /** Reads a linked cluster's ConfigMap, or explains why its list must not be used. */
-export function readLinkedList(found: ConfigMap | undefined): LinkedList | LinkTrouble {
-  if (!found) return troubleOf("no-list");
+export function readLinkedList(found: ConfigMap | undefined): LinkedList | LinkFault {
+  if (!found) return faultOf("no-list");
   const uid: unknown = found.metadata.uid ?? "";
-  if (typeof uid !== "string" || uid.length > longestUid)
-    return troubleOf("bad-list", "its uid is not a UUID");
+  if (typeof uid !== "string" || uid.length > longestUid) return faultOf("bad-list", "its uid is not a UUID");
   const stored = { ...found, data: textsOf(found.data) };
   const parsed = parsePeerDocument(stored.data);
-  if (!parsed.ok) return troubleOf("bad-list", parsed.detail);
-  if (!hashMatches(stored)) return troubleOf("bad-list", "it was edited");
+  if (!parsed.ok) return faultOf("bad-list", parsed.detail);
+  if (!hashMatches(stored)) return faultOf("bad-list", "it was edited");
   const { peers, revision } = parsed.document;
   // The provisioner there has just created it, and will have it filled by an agent.
-  if (revision.epoch + revision.sequence === 0) return troubleOf("no-list");
+  if (revision.epoch + revision.sequence === 0) return faultOf("no-list");
   return { uid, peers };
 }

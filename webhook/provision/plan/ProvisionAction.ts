@@ -32,7 +32,7 @@ export type ProvisionOutcome =
   | { readonly result: "failed"; readonly error: ApiError };
 
 /** Identifies an object in messages and maps: `Kind NAMESPACE/NAME`, or `Kind NAME`. */
-export function placeOf({ kind, metadata }: KubeObject): string {
+export function objectId({ kind, metadata }: KubeObject): string {
   const { namespace, name = "" } = metadata;
   return namespace === undefined ? `${kind} ${name}` : `${kind} ${namespace}/${name}`;
 }

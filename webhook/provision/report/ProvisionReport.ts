@@ -7,7 +7,7 @@ import type { EventName, Log } from "../../../lib/runtime/Log.ts";
 import type { ListCheckMetrics } from "../survey/ListCheck.ts";
 import type { SurveyMetrics } from "../survey/Surveyor.ts";
 import { type CrowdedNamespace, accountLimit } from "../plan/planBindings.ts";
-import { type ProvisionAction, type ProvisionOutcome, placeOf } from "../plan/ProvisionAction.ts";
+import { type ProvisionAction, type ProvisionOutcome, objectId } from "../plan/ProvisionAction.ts";
 
 /** The number of objects that the provisioner can't keep as they should be, by cause. */
 export interface ProblemCounts {
@@ -57,7 +57,7 @@ function title({ kind, metadata }: KubeObject): string {
 export class ProvisionReport {
   readonly #log: Log;
   readonly #events: Pick<EventRecorder, "record">;
-  /** By placeOf. */
+  /** By objectId. */
   readonly #problems = new Map<string, "foreign" | "failed">();
   /** The last error of each failed place. */
   readonly #errors = new Map<string, ProvisionError>();
@@ -71,7 +71,7 @@ export class ProvisionReport {
     this.#events = events;
   }
 
-  /** Places (placeOf) that objects of others take. */
+  /** Places (objectId) that objects of others take. */
   foreign(): readonly string[] {
     return [...this.#problems].filter(([, kind]) => kind === "foreign").map(([name]) => name);
   }
@@ -97,7 +97,7 @@ export class ProvisionReport {
   /** Reports delayed repairs; `contested` has all places that others keep changing. */
   addContested(withheld: readonly ProvisionAction[], contested: ReadonlySet<string>): void {
     for (const { object } of withheld) {
-      const key = placeOf(object);
+      const key = objectId(object);
       if (this.#contested.has(key)) continue;
       const sentence =
         "keeps being changed or deleted by others; from now on it is repaired only once in 30 s: find out who changes it";
@@ -157,7 +157,7 @@ export class ProvisionReport {
   }
 
   #reportTakeover({ object }: ProvisionAction, from: string): void {
-    const key = placeOf(object);
+    const key = objectId(object);
     this.#log.info(
       { event: "provision.adopted", object: key, from },
       `took over ${key} from the installation in namespace ${from}, which has no webhook any more`,
@@ -165,7 +165,7 @@ export class ProvisionReport {
   }
 
   #reportRepair({ object, verb }: ProvisionAction, why: string): void {
-    const key = placeOf(object);
+    const key = objectId(object);
     const sentence = `was repaired (${verb}): ${why}`;
     this.#log.warn({ event: "provision.repaired", object: key }, `${key} ${sentence}`);
     this.#record(object, { reason: "ObjectRepaired", note: `${title(object)} ${sentence}` });
@@ -174,11 +174,11 @@ export class ProvisionReport {
   #note(object: KubeObject, outcome: ProvisionOutcome): void {
     if (outcome.result === "foreign") this.#reportForeign(object);
     else if (outcome.result === "failed") this.#reportFailure(object, outcome.error);
-    else this.#problems.delete(placeOf(object));
+    else this.#problems.delete(objectId(object));
   }
 
   #reportForeign(object: KubeObject): void {
-    const key = placeOf(object);
+    const key = objectId(object);
     if (this.#problems.get(key) === "foreign") return;
     this.#problems.set(key, "foreign");
     const sentence =
@@ -188,7 +188,7 @@ export class ProvisionReport {
   }
 
   #reportFailure(object: KubeObject, error: ApiError): void {
-    const key = placeOf(object);
+    const key = objectId(object);
     const { namespace } = object.metadata;
     this.#errors.set(key, {
       ...(namespace && { namespace }),

@@ -2,12 +2,12 @@ import type { KubeApi } from "../../../lib/kube/KubeApi.ts";
 import type { Clock } from "../../../lib/runtime/Clock.ts";
 import type { Heartbeat } from "../../../lib/runtime/Heartbeat.ts";
 import type { Random } from "../../../lib/runtime/Random.ts";
-import { placeOf, type ProvisionAction } from "../plan/ProvisionAction.ts";
+import { objectId, type ProvisionAction } from "../plan/ProvisionAction.ts";
 import type { ActionOutcome } from "../report/ProvisionReport.ts";
 import { ProvisionWriter } from "./ProvisionWriter.ts";
-import { RepairPace } from "./RepairPace.ts";
-import { RetryTimes } from "./RetryTimes.ts";
-import { CopyTurns, sizeOf, WritePace } from "./WritePace.ts";
+import { RepairLimiter } from "./RepairLimiter.ts";
+import { RetryBackoff } from "./RetryBackoff.ts";
+import { CopyTurns, sizeOf, WriteLimiter } from "./WriteLimiter.ts";
 
 interface ActionRunnerOptions {
   readonly api: KubeApi;
@@ -37,9 +37,9 @@ const concurrency = 8;
 export class ActionRunner {
   readonly #options: ActionRunnerOptions;
   readonly #writer: ProvisionWriter;
-  readonly #pace: WritePace;
-  readonly #retries: RetryTimes;
-  readonly #repairs = new RepairPace();
+  readonly #pace: WriteLimiter;
+  readonly #retries: RetryBackoff;
+  readonly #repairs = new RepairLimiter();
   readonly #turns = new CopyTurns();
   /** Places of the repairs that the last round delayed. */
   #withheld: ReadonlySet<string> = new Set();
@@ -47,20 +47,20 @@ export class ActionRunner {
   constructor(options: ActionRunnerOptions) {
     this.#options = options;
     this.#writer = new ProvisionWriter(options.api, options.peersNamespace);
-    this.#pace = new WritePace(options.clock);
-    this.#retries = new RetryTimes(options.random);
+    this.#pace = new WriteLimiter(options.clock);
+    this.#retries = new RetryBackoff(options.random);
   }
 
   /** Executes the actions that are due, but not all copies at once. Rejects only if aborted. */
   async run(actions: readonly ProvisionAction[], signal: AbortSignal): Promise<RoundResult> {
-    this.#retries.keep(new Set(actions.map(({ object }) => placeOf(object))));
+    this.#retries.keep(new Set(actions.map(({ object }) => objectId(object))));
     const now = this.#options.clock.monotonic();
-    const due = actions.filter(({ object }) => this.#retries.isDue(placeOf(object), now));
+    const due = actions.filter(({ object }) => this.#retries.isDue(objectId(object), now));
     const withheld = due.filter(
       (action) => this.#isInTenantNamespace(action) && !this.#repairs.admits(action, now),
     );
     for (const action of withheld) this.#repairs.withheld(action, now);
-    this.#withheld = new Set(withheld.map(({ object }) => placeOf(object)));
+    this.#withheld = new Set(withheld.map(({ object }) => objectId(object)));
     const admitted = due.filter((action) => !withheld.includes(action));
     const copies = admitted.filter((action) => this.#isCopy(action));
     const queue = [...admitted.filter((action) => !this.#isCopy(action)), ...this.#turns.next(copies)];
@@ -95,7 +95,7 @@ export class ActionRunner {
     heartbeat?.beat();
     if (this.#isInTenantNamespace(action)) this.#repairs.tried(action, clock.monotonic());
     const outcome = await this.#writer.write(action, signal);
-    const place = placeOf(action.object);
+    const place = objectId(action.object);
     const now = clock.monotonic();
     const isForAll = action.object.metadata.namespace === peersNamespace;
     if (outcome.result === "failed")

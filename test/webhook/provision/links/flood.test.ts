@@ -5,7 +5,7 @@ import type { AddressInfo } from "node:net";
 import { it } from "node:test";
 import { HttpKubeApi } from "../../../../lib/kube/http/HttpKubeApi.ts";
 import { systemClock as clock } from "../../../../lib/runtime/Clock.ts";
-import { PacedReader } from "../../../../webhook/provision/links/PacedReader.ts";
+import { RateLimitedReader } from "../../../../webhook/provision/links/RateLimitedReader.ts";
 
 const list = { apiVersion: "v1", kind: "ConfigMap", namespace: "a", name: "list" };
 
@@ -33,7 +33,7 @@ for (const [what, line] of Object.entries({
     const frozen = { ...clock, monotonic: () => 0, sleep: () => Promise.resolve() };
     const options = { resourceVersion: "1", timeoutSeconds: 60, maxSilence: 60_000, signal: t.signal };
     const events = [];
-    for await (const event of new PacedReader(api, frozen).watch(list, options)) events.push(event);
+    for await (const event of new RateLimitedReader(api, frozen).watch(list, options)) events.push(event);
     assert.deepEqual(events.at(-1), { type: "ENDED", end: { reason: "expired" } });
     assert.ok(events.length <= 7, `${events.length} events`);
   });

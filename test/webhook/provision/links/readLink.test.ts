@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { stringify } from "yaml";
 import { type Link, readLink } from "../../../../webhook/provision/links/readLink.ts";
-import type { LinkTrouble } from "../../../../webhook/provision/links/explainFailure.ts";
+import type { LinkFault } from "../../../../webhook/provision/links/explainFailure.ts";
 
 interface Shape {
   readonly cluster?: object;
@@ -10,7 +10,7 @@ interface Shape {
   readonly data?: Readonly<Record<string, string>>;
 }
 
-function read({ cluster = {}, data = {}, user = {} }: Shape): Link | LinkTrouble {
+function read({ cluster = {}, data = {}, user = {} }: Shape): Link | LinkFault {
   const kubeconfig = stringify({
     clusters: [{ name: "east", cluster: { server: "https://east.example:6443", ...cluster } }],
     users: [{ name: "reader", user: { token: "secret", ...user } }],

@@ -14,7 +14,7 @@ interface Failures {
 /**
  * Backoff for each key separately, up to 30 s. All times are monotonic milliseconds.
  */
-export class RetryTimes {
+export class RetryBackoff {
   readonly #random: Random;
   readonly #failures = new Map<string, Failures>();
 

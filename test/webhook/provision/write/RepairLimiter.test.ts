@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import type { ConfigMap } from "../../../../lib/kube/KubeObject.ts";
 import type { ProvisionAction } from "../../../../webhook/provision/plan/ProvisionAction.ts";
-import { RepairPace } from "../../../../webhook/provision/write/RepairPace.ts";
+import { RepairLimiter } from "../../../../webhook/provision/write/RepairLimiter.ts";
 
 function write(revision: string, namespace = "a", verb: ProvisionAction["verb"] = "create"): ProvisionAction {
   const metadata = { namespace, name: "stellar-peers" };
@@ -11,7 +11,7 @@ function write(revision: string, namespace = "a", verb: ProvisionAction["verb"] 
 }
 
 /** Tries the action every 100 ms from `from` to `to`. Returns how many times it was admitted. */
-function insist(pace: RepairPace, action: ProvisionAction, from: number, to: number): number {
+function insist(pace: RepairLimiter, action: ProvisionAction, from: number, to: number): number {
   let admitted = 0;
   for (let now = from; now < to; now += 100) {
     if (!pace.admits(action, now)) {
@@ -27,13 +27,13 @@ function insist(pace: RepairPace, action: ProvisionAction, from: number, to: num
 
 describe("the pace of repairs", () => {
   it("is a few at once, and then one in 30 s", () => {
-    const pace = new RepairPace();
+    const pace = new RepairLimiter();
     assert.equal(insist(pace, write("1.1"), 0, 15_000), 1 + 5, "the first writing, and five repairs");
     assert.equal(insist(pace, write("1.1"), 15_000, 315_000), 10);
   });
 
   it("does not hold up changes of the list, nor other namespaces", () => {
-    const pace = new RepairPace();
+    const pace = new RepairLimiter();
     insist(pace, write("1.1"), 0, 10_000);
     assert.equal(pace.admits(write("1.1"), 10_000), false);
     assert.equal(pace.admits(write("1.2"), 10_000), true);
@@ -41,7 +41,7 @@ describe("the pace of repairs", () => {
   });
 
   it("holds for an update as for a creation, for deletions, and for failed tries", () => {
-    const pace = new RepairPace();
+    const pace = new RepairLimiter();
     insist(pace, write("1.1"), 0, 10_000);
     assert.equal(pace.admits(write("1.1", "a", "update"), 10_000), false);
     assert.equal(insist(pace, write("", "b", "delete"), 0, 15_000), 1 + 5);
@@ -51,7 +51,7 @@ describe("the pace of repairs", () => {
   });
 
   it("holds whatever annotations of others are kept with it", () => {
-    const pace = new RepairPace();
+    const pace = new RepairLimiter();
     const annotated = (count: number): ProvisionAction => {
       const { verb, object } = write("1.1");
       const annotations = { "example.org/count": String(count) };
@@ -63,7 +63,7 @@ describe("the pace of repairs", () => {
   });
 
   it("reports contested objects until the conflict has been over for a while", () => {
-    const pace = new RepairPace();
+    const pace = new RepairLimiter();
     insist(pace, write("1.1"), 0, 1_000);
     assert.deepEqual([...pace.contested(1_000)], ["ConfigMap a/stellar-peers"]);
     assert.equal(pace.contested(140_000).size, 1);
@@ -71,7 +71,7 @@ describe("the pace of repairs", () => {
   });
 
   it("says when the first of some repairs is due", () => {
-    const pace = new RepairPace();
+    const pace = new RepairLimiter();
     const place = ["ConfigMap a/stellar-peers"];
     assert.equal(pace.untilNext([], 0), Infinity);
     insist(pace, write("1.1"), 0, 1_000);

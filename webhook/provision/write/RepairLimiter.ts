@@ -2,7 +2,7 @@ import { hash } from "node:crypto";
 import { isPortLabel } from "../../../lib/contract/validatorServices.ts";
 import type { ConfigMap, RoleBinding } from "../../../lib/kube/KubeObject.ts";
 import { copiedAnnotations } from "../plan/list/listIntegrity.ts";
-import { placeOf, type ProvisionAction } from "../plan/ProvisionAction.ts";
+import { objectId, type ProvisionAction } from "../plan/ProvisionAction.ts";
 
 /** A token bucket for each object: this many repairs at once, then one every `interval` milliseconds. */
 const burst = 5;
@@ -27,26 +27,26 @@ interface Repairs {
  * changed or deleted the object since. A few repairs of an object follow at once, then one in 30 s, so that a tenant
  * who keeps changing it causes little load. All times are monotonic milliseconds.
  */
-export class RepairPace {
+export class RepairLimiter {
   readonly #objects = new Map<string, Repairs>();
   readonly #digests = new WeakMap<object, string>();
 
   /** Returns false if the action is a repair that must wait. */
   admits(action: ProvisionAction, now: number): boolean {
-    const repairs = this.#objects.get(placeOf(action.object));
+    const repairs = this.#objects.get(objectId(action.object));
     return repairs?.content !== this.#contentOf(action) || refilled(repairs, now).left >= 1;
   }
 
   /** Notes that the action waits. */
   withheld(action: ProvisionAction, now: number): void {
-    const place = placeOf(action.object);
+    const place = objectId(action.object);
     const repairs = this.#objects.get(place);
     if (repairs) this.#objects.set(place, { ...refilled(repairs, now), contested: true });
   }
 
   /** Notes an attempt, before its outcome is known. */
   tried(action: ProvisionAction, now: number): void {
-    const place = placeOf(action.object);
+    const place = objectId(action.object);
     const repairs = this.#objects.get(place);
     if (!repairs || repairs.content !== this.#contentOf(action)) return;
     const { left, ...rest } = refilled(repairs, now);
@@ -56,7 +56,7 @@ export class RepairPace {
   /** Notes a successful write. */
   done(action: ProvisionAction, now: number): void {
     for (const [place, { at }] of this.#objects) if (now - at > memory) this.#objects.delete(place);
-    const place = placeOf(action.object);
+    const place = objectId(action.object);
     const before = this.#objects.get(place) ?? { left: burst, at: now, contested: false };
     this.#objects.set(place, { ...refilled(before, now), content: this.#contentOf(action) });
   }

@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { RetryTimes } from "../../../../webhook/provision/write/RetryTimes.ts";
+import { RetryBackoff } from "../../../../webhook/provision/write/RetryBackoff.ts";
 
-describe("RetryTimes", () => {
+describe("RetryBackoff", () => {
   const random = { next: () => 1 };
 
   it("retries a permanent failure with backoff up to 30 s, without delaying other work", () => {
-    const retries = new RetryTimes(random);
+    const retries = new RetryBackoff(random);
     const tries: number[] = [];
     for (let now = 0; now < 120_000; now += 100) {
       assert.ok(retries.isDue("well", now));
@@ -18,7 +18,7 @@ describe("RetryTimes", () => {
   });
 
   it("waits as long as the server asks", () => {
-    const retries = new RetryTimes(random);
+    const retries = new RetryBackoff(random);
     retries.failed("it", 0, 9_000);
     assert.equal(retries.untilNext(1_000), 8_000);
     assert.equal(retries.untilNext(1_000, new Set(["it"])), Infinity, "it waits for something else");
@@ -27,7 +27,7 @@ describe("RetryTimes", () => {
   });
 
   it("starts over when it has worked, or when it was no longer to be done", () => {
-    const retries = new RetryTimes(random);
+    const retries = new RetryBackoff(random);
     for (const forget of [() => retries.settled("it"), () => retries.keep(new Set(["another"]))]) {
       for (const now of [0, 1_000, 3_000]) retries.failed("it", now);
       assert.equal(retries.untilNext(3_000), 2_000);

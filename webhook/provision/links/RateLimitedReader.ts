@@ -19,7 +19,7 @@ const burst = 5;
  * Limits how often another cluster's API server gets this process's attention, which admission and the Lease need too.
  * A watch that sends more ends as expired: the reader then lists the latest state instead of working off a backlog.
  */
-export class PacedReader implements Reader {
+export class RateLimitedReader implements Reader {
   readonly #api: Reader;
   readonly #clock: Clock;
   /** When the bucket is full again, in monotonic milliseconds. */

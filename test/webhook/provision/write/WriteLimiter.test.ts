@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
-import { WritePace } from "../../../../webhook/provision/write/WritePace.ts";
+import { WriteLimiter } from "../../../../webhook/provision/write/WriteLimiter.ts";
 import { VirtualClock } from "../../../lab/VirtualClock.ts";
 
 it("five hundred writes begin within thirty seconds, five within a quarter of one, and never more than 20 in any second", async () => {
   const clock = new VirtualClock();
-  const pace = new WritePace(clock);
+  const pace = new WriteLimiter(clock);
   const { signal } = new AbortController();
   const begun: number[] = [];
   const write = async (count: number): Promise<void> => {
@@ -30,7 +30,7 @@ it("five hundred writes begin within thirty seconds, five within a quarter of on
 
 it("a full list is copied twice a second, however many namespaces there are", async () => {
   const clock = new VirtualClock();
-  const pace = new WritePace(clock);
+  const pace = new WriteLimiter(clock);
   let begun = 0;
   const copying = Array.from({ length: 20 }, async () => {
     await pace.next(2 ** 20, new AbortController().signal);
@@ -44,7 +44,7 @@ it("a full list is copied twice a second, however many namespaces there are", as
 
 it("ten minutes of changes to a full list fill no more than a third of etcd's 2 GiB", async () => {
   const clock = new VirtualClock();
-  const pace = new WritePace(clock);
+  const pace = new WriteLimiter(clock);
   const ending = new AbortController();
   let bytes = 0;
   const copying = (async () => {

@@ -1,5 +1,5 @@
 import type { Clock } from "../../../lib/runtime/Clock.ts";
-import { placeOf, type ProvisionAction } from "../plan/ProvisionAction.ts";
+import { objectId, type ProvisionAction } from "../plan/ProvisionAction.ts";
 
 /**
  * Milliseconds between the starts of two writes: slightly over 50, since timers vary and must not exceed 20 a second.
@@ -27,7 +27,7 @@ function timeFor(bytes: number): number {
  * Starts at most 19 writes a second, evenly spaced, and fewer large ones, so that hundreds of namespaces cause no
  * burst. Does not catch up after a delay.
  */
-export class WritePace {
+export class WriteLimiter {
   readonly #clock: Clock;
   #free = -Infinity;
   /** When all bytes would have been written at the sustained rate. */
@@ -76,14 +76,14 @@ export class CopyTurns {
 
   /** Chooses the copies of the next round. */
   next(copies: readonly ProvisionAction[]): readonly ProvisionAction[] {
-    const unserved = copies.filter(({ object }) => !this.#served.has(placeOf(object)));
+    const unserved = copies.filter(({ object }) => !this.#served.has(objectId(object)));
     if (unserved.length === 0) this.#served.clear();
     const waiting = unserved.length > 0 ? unserved : copies;
     let left = roundTime;
     const last = waiting.findIndex((copy) => (left -= timeFor(sizeOf(copy))) <= 0);
     const chosen = last === -1 ? waiting : waiting.slice(0, last + 1);
     if (chosen.length === waiting.length) this.#served.clear();
-    else for (const { object } of chosen) this.#served.add(placeOf(object));
+    else for (const { object } of chosen) this.#served.add(objectId(object));
     return chosen;
   }
 }
