@@ -12,6 +12,9 @@ interface ArenaOptions extends Omit<WorldOptions, "number" | "run"> {
 /** Milliseconds between the starts of two worlds. Starting is most of their work. */
 const apart = 2_500;
 
+/** Worlds that run at a time. Their 300 Cores keep most of one processor busy; with more, times mean nothing. */
+const mostAtOnce = 30;
+
 function messageOf(error: unknown): string {
   return (error instanceof Error ? error.message : String(error)).replaceAll(/\s+/g, " ");
 }
@@ -21,11 +24,13 @@ function brief(_key: string, value: unknown): unknown {
   return Number.isFinite(value) ? Number(value.toFixed(1)) : "never";
 }
 
-/** Plays all worlds of all comparisons side by side, because they mostly wait. */
+/** Plays the worlds of all comparisons side by side, because they mostly wait. */
 export class Arena {
   readonly #options: ArenaOptions;
   readonly #worlds: Promise<unknown>[] = [];
+  #started = 0;
   #ended = 0;
+  #lastTurn = Promise.resolve();
 
   constructor(options: ArenaOptions) {
     this.#options = options;
@@ -58,6 +63,12 @@ export class Arena {
     }
   }
 
+  async #awaitRoom(): Promise<void> {
+    do await delay(apart, undefined, { signal: this.#options.signal });
+    while (this.#started - this.#ended >= mostAtOnce);
+    this.#started += 1;
+  }
+
   async #playWorld<Result>(
     name: string,
     run: number,
@@ -65,7 +76,7 @@ export class Arena {
   ): Promise<Result> {
     const { directory, say, signal } = this.#options;
     const number = this.#worlds.length + 1;
-    await delay((number - 1) * apart, undefined, { signal });
+    await (this.#lastTurn = this.#lastTurn.then(() => this.#awaitRoom()));
     const world = new World({ ...this.#options, number, run, directory: join(directory, name) });
     try {
       const result = await play(world);

@@ -13,6 +13,9 @@ import { type Agents, type StableAddresses, ValidatorPod } from "./ValidatorPod.
 /** Testnet's, to match the StellarNodes. No Core here can reach testnet. */
 export const passphrase = knownPassphrases.get("testnet") ?? "";
 
+/** Follows a quorum that does not exist. Such a Core holds a slot like any other, for a third of the processor time. */
+const idle = { quorum: [makeCoreIdentity("absent")] };
+
 export interface WorldOptions {
   /** From 1 to 255: the third byte of its addresses. */
   readonly number: number;
@@ -36,7 +39,7 @@ export interface Fleet {
   readonly agents: Agents["dropPeers"] | undefined;
   /** Whether the StellarNodes advertise their ClusterIPs. */
   readonly advertised?: boolean;
-  /** Cores that accept calls. Each validator has them all in KNOWN_PEERS. */
+  /** Cores that accept calls. Each validator has them all in KNOWN_PEERS. Only the first relays consensus. */
   readonly publicPeers?: number;
   /** A validator outside the cluster, without which the quorum closes no ledger. */
   readonly needs?: CoreIdentity;
@@ -79,8 +82,8 @@ export class World {
       ? { quorum: [...members, fleet.needs], thresholdPercent: 100 }
       : { quorum: members };
     const publicPeers: string[] = [];
-    while (publicPeers.length < (fleet.publicPeers ?? 0))
-      publicPeers.push((await this.startPublicPeer(`public${publicPeers.length + 1}`)).address);
+    for (let index = 1; index <= (fleet.publicPeers ?? 0); index += 1)
+      publicPeers.push((await this.startPublicPeer(`public${index}`, index === 1 ? {} : idle)).address);
     const cluster = (this.#cluster = fleet.agents && (await Cluster.open(directory)));
     const agents = fleet.agents && cluster && { program, cluster, dropPeers: fleet.agents };
     const newHost = (): Promise<Host> => this.#addHost(ranges.pod);
