@@ -151,8 +151,10 @@ async function greet(
  * Source: Peer::recvHello in src/overlay/Peer.cpp, v27.1.0: Core answers every HELLO whose certificate is signed for
  * its network with its own, and checks the caller's version only then. A certificate for another network fails
  * PeerAuth::verifyRemoteAuthCert, so Core sends nothing, not even "wrong network passphrase", logs only at debug level,
- * and closes the connection 5 s later (TCPPeer::drop). A Core without a free slot (TCPPeer::accept) and a proxy without
- * a backend also close without a word, but they don't wait for the HELLO. A second, delayed HELLO tells these apart.
+ * and closes the connection 5 s later (TCPPeer::drop). A Core with too many pending handshakes (TCPPeer::accept) and a
+ * proxy without a backend also close without a word, but they don't wait for the HELLO. A second, delayed HELLO tells
+ * these apart. A Core whose inbound slots are full, or that has PREFERRED_PEERS_ONLY, still answers. The scenario `probe`
+ * of `npm run test:core` checks this on a real Core, and that Core logs no warning for it.
  *
  * @throws OtherNetworkError if the Core has another passphrase
  */
