@@ -1,9 +1,9 @@
 import { hash } from "node:crypto";
 import type { Peer } from "../lib/contract/Peer.ts";
 import type { AgentSettings } from "./agentSettings.ts";
-import { isOwnEntry, ownIdentityOf } from "./apply/ownNetwork.ts";
+import { isOwnEntry, ownIdentityOf } from "./apply/choose/ownNetwork.ts";
 import { Memo } from "./discover/plan/Memo.ts";
-import type { Picture } from "./Picture.ts";
+import type { Picture } from "./PeerView.ts";
 
 /** Number of candidates in larger fleets: enough that most of them can fail at once. */
 const electorate = 7;

@@ -8,7 +8,7 @@ import type { Log } from "../../lib/runtime/Log.ts";
 import { Notifier } from "../../lib/runtime/Notifier.ts";
 import type { Random } from "../../lib/runtime/Random.ts";
 import { runTasks } from "../../lib/runtime/runTasks.ts";
-import { isSamePicture, type Picture, type PictureView } from "../Picture.ts";
+import { isSamePicture, type Picture, type PictureView } from "../PeerView.ts";
 import { DiscoveryLog } from "./DiscoveryLog.ts";
 import { countBy, explainNobody, sampleOmissions } from "./plan/omissions.ts";
 import { planPeers } from "./plan/planPeers.ts";

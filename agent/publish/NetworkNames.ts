@@ -7,7 +7,7 @@ import {
 import { parsePeerDocument } from "../../lib/contract/parsePeerDocument.ts";
 import type { Peer } from "../../lib/contract/Peer.ts";
 import type { NetworkAnswer, NetworkProbes } from "../core/NetworkProbes.ts";
-import type { Picture } from "../Picture.ts";
+import type { Picture } from "../PeerView.ts";
 import type { StoredDocument } from "./readStoredDocument.ts";
 
 /** The names that networkOf gives private networks. */

@@ -4,7 +4,7 @@ import type { Heartbeat } from "../../lib/runtime/Heartbeat.ts";
 import type { Log } from "../../lib/runtime/Log.ts";
 import type { Random } from "../../lib/runtime/Random.ts";
 import type { PeerProbe } from "../core/PeerProbe.ts";
-import type { PictureView } from "../Picture.ts";
+import type { PictureView } from "../PeerView.ts";
 import type { PodEvents } from "../PodEvents.ts";
 import type { PublishMetrics } from "./PublisherLog.ts";
 

@@ -6,7 +6,7 @@ import { backoffDelay } from "../../lib/runtime/backoffDelay.ts";
 import type { Notifier } from "../../lib/runtime/Notifier.ts";
 import { runTasks } from "../../lib/runtime/runTasks.ts";
 import { NetworkProbes } from "../core/NetworkProbes.ts";
-import { freshFor } from "../Picture.ts";
+import { freshFor } from "../PeerView.ts";
 import type { ConfigMapClient } from "./ConfigMapClient.ts";
 import { NetworkNames } from "./NetworkNames.ts";
 import { type PublicationPlan, type ShrinkLook, planPublication, spacingAfter } from "./planPublication.ts";

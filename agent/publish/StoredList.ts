@@ -4,7 +4,7 @@ import { compareResourceVersions, type ConfigMap } from "../../lib/kube/KubeObje
 import { Reflector } from "../../lib/kube/reflector/Reflector.ts";
 import type { Clock } from "../../lib/runtime/Clock.ts";
 import type { Random } from "../../lib/runtime/Random.ts";
-import { freshFor } from "../Picture.ts";
+import { freshFor } from "../PeerView.ts";
 import { readStoredDocument, type StoredDocument } from "./readStoredDocument.ts";
 
 export interface StoredListOptions {

@@ -1,7 +1,7 @@
 import { planPeers } from "../../agent/discover/plan/planPeers.ts";
 import { readEndpointSlice } from "../../agent/discover/read/readEndpointSlice.ts";
 import { readStellarNode } from "../../agent/discover/read/readStellarNode.ts";
-import type { Picture } from "../../agent/Picture.ts";
+import type { Picture } from "../../agent/PeerView.ts";
 import type { ClusterPod, KubeObject } from "../../lib/kube/KubeObject.ts";
 import { planServices } from "../../webhook/provision/plan/planServices.ts";
 import { slicesOfService } from "../lab/slicesOfService.ts";

@@ -1,4 +1,4 @@
-import { freshFor } from "../../agent/Picture.ts";
+import { freshFor } from "../../agent/PeerView.ts";
 import { formatLeaseHolder } from "../../lib/contract/leaseHolder.ts";
 import type { KubeObject } from "../../lib/kube/KubeObject.ts";
 import { defaultQuorum, majority } from "../lab/fake-core/Consensus.ts";

@@ -1,7 +1,7 @@
 import type { Omission } from "../../../lib/contract/status/AgentStatus.ts";
 import { labels } from "../../../lib/contract/names.ts";
 import { type OmissionReason, omissionReasons } from "../../../lib/contract/status/statusCodes.ts";
-import type { Picture } from "../../Picture.ts";
+import type { Picture } from "../../PeerView.ts";
 import type { ObservedNetwork } from "../read/observedNetwork.ts";
 
 /** Which namespaces count. */

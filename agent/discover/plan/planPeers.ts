@@ -1,6 +1,6 @@
 import type { Omission } from "../../../lib/contract/status/AgentStatus.ts";
 import { comparePeers, compareText, isNamed, type NamedPeer, type Peer } from "../../../lib/contract/Peer.ts";
-import type { Picture } from "../../Picture.ts";
+import type { Picture } from "../../PeerView.ts";
 import type { ObservedSlice } from "../read/readEndpointSlice.ts";
 import type { LoadBalancer } from "../read/readLoadBalancer.ts";
 import type { ObservedNode } from "../read/readStellarNode.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { afterEach, describe, it } from "node:test";
 import type { CoreApi } from "../../../agent/core/CoreApi.ts";
-import { planDialing } from "../../../agent/apply/planDialing.ts";
+import { planDialing } from "../../../agent/apply/choose/planDialing.ts";
 import type { Peer } from "../../../lib/contract/Peer.ts";
 import { ApplierScene, type ApplierSceneOptions } from "./ApplierScene.ts";
 import { makeValidator } from "./makeValidator.ts";

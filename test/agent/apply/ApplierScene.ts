@@ -1,6 +1,6 @@
 import { parseAgentSettings } from "../../../agent/agentSettings.ts";
 import { Applier } from "../../../agent/apply/Applier.ts";
-import { PeerSelection } from "../../../agent/apply/PeerSelection.ts";
+import { PeerSelection } from "../../../agent/apply/choose/PeerSelection.ts";
 import type { CoreApi } from "../../../agent/core/CoreApi.ts";
 import type { MountedDocument } from "../../../agent/files/MountedList.ts";
 import type { PodEvent } from "../../../agent/PodEvents.ts";
@@ -15,7 +15,7 @@ import { VirtualClock } from "../../lab/VirtualClock.ts";
 import { makeDocument } from "./makeDocument.ts";
 import { makeValidator } from "./makeValidator.ts";
 import { RecordedApplyMetrics } from "./RecordedApplyMetrics.ts";
-import { ScriptedPicture } from "./ScriptedPicture.ts";
+import { ScriptedPicture } from "./ScriptedPeerView.ts";
 
 const passphrase = "Test SDF Network ; September 2015";
 

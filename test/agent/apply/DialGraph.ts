@@ -1,5 +1,5 @@
 import type { Peer } from "../../../lib/contract/Peer.ts";
-import { planDialing } from "../../../agent/apply/planDialing.ts";
+import { planDialing } from "../../../agent/apply/choose/planDialing.ts";
 
 /** The graph of dials between validators. A connection counts in both directions. */
 export class DialGraph {

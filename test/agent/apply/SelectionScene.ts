@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
-import { PeerSelection } from "../../../agent/apply/PeerSelection.ts";
+import { PeerSelection } from "../../../agent/apply/choose/PeerSelection.ts";
 import type { MountedDocument } from "../../../agent/files/MountedList.ts";
 import type { PeerSelectionStatus } from "../../../lib/contract/status/AgentStatus.ts";
 import type { Peer } from "../../../lib/contract/Peer.ts";
 import { RecordedLog } from "../../lab/RecordedLog.ts";
 import { VirtualClock } from "../../lab/VirtualClock.ts";
 import { makeDocument } from "./makeDocument.ts";
-import { ScriptedPicture } from "./ScriptedPicture.ts";
+import { ScriptedPicture } from "./ScriptedPeerView.ts";
 
 /** A selection between a picture and a mounted list that the test sets, in virtual time. */
 export class SelectionScene {

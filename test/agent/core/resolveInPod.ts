@@ -3,7 +3,7 @@
  * makes of a good name beside six dead ones, and what it and the C library make of other names.
  */
 import { lookup } from "node:dns/promises";
-import { Lookups } from "../../../agent/apply/contact/Lookups.ts";
+import { Lookups } from "../../../agent/apply/identify/Lookups.ts";
 import { peerProbe } from "../../../agent/core/PeerProbe.ts";
 import { systemClock as clock } from "../../../lib/runtime/Clock.ts";
 import { systemRandom as random } from "../../../lib/runtime/Random.ts";

@@ -4,7 +4,7 @@ import { planPeers } from "../../../agent/discover/plan/planPeers.ts";
 import { readEndpointSlice } from "../../../agent/discover/read/readEndpointSlice.ts";
 import { readLoadBalancer } from "../../../agent/discover/read/readLoadBalancer.ts";
 import { readStellarNode } from "../../../agent/discover/read/readStellarNode.ts";
-import type { Picture } from "../../../agent/Picture.ts";
+import type { Picture } from "../../../agent/PeerView.ts";
 
 /** Builds discovery's picture from API objects in all namespaces. Without `nodes`, the source is `endpointslices`. */
 export function picture(observed: {

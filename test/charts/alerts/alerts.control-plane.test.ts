@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { afterEach, beforeEach, describe, it } from "node:test";
-import { PeerSelection } from "../../../agent/apply/PeerSelection.ts";
+import { PeerSelection } from "../../../agent/apply/choose/PeerSelection.ts";
 import { Discovery } from "../../../agent/discover/Discovery.ts";
 import { fitList } from "../../../agent/discover/plan/fitList.ts";
 import { countBy } from "../../../agent/discover/plan/omissions.ts";
@@ -24,7 +24,7 @@ import { ListCheck } from "../../../webhook/provision/survey/ListCheck.ts";
 import { Surveyor } from "../../../webhook/provision/survey/Surveyor.ts";
 import { ApplierScene } from "../../agent/apply/ApplierScene.ts";
 import { makeDocument } from "../../agent/apply/makeDocument.ts";
-import { ScriptedPicture } from "../../agent/apply/ScriptedPicture.ts";
+import { ScriptedPicture } from "../../agent/apply/ScriptedPeerView.ts";
 import { unasked } from "../../agent/publish/unasked.ts";
 import { makePeer } from "../../agent/publish/makePeer.ts";
 import { makeStored } from "../../agent/publish/makeStored.ts";

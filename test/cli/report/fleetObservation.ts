@@ -1,4 +1,4 @@
-import { planDialing } from "../../../agent/apply/planDialing.ts";
+import { planDialing } from "../../../agent/apply/choose/planDialing.ts";
 import { seenItems } from "../../../cli/cluster/observe.ts";
 import type { AgentAnswer } from "../../../cli/status/observeAgents.ts";
 import type { StatusObservation, StellarNode } from "../../../cli/status/observeStatus.ts";

@@ -91,19 +91,19 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: "the health gate is skipped",
-    file: "agent/apply/decideHealth.ts",
+    file: "agent/apply/observe/decideHealth.ts",
     find: 'if (info.state !== "Synced!") return able("not-synced", `Core\'s state is ${info.state}`);',
     replace: "",
   },
   {
     name: "one good look is enough for a reload",
-    file: "agent/apply/decideHealth.ts",
+    file: "agent/apply/observe/decideHealth.ts",
     find: "if (now - proof.since < proofSpan || info.ledgerNumber <= proof.ledger)",
     replace: "if (now < proof.since)",
   },
   {
     name: "age 0 counts as a closed ledger",
-    file: "agent/apply/decideHealth.ts",
+    file: "agent/apply/observe/decideHealth.ts",
     find: `if (info.ledgerNumber <= genesis) return able("no-ledger");
   if (info.ledgerAgeSeconds >= maxLedgerAge)
     return able("ledger-old", \`Core's last ledger closed \${info.ledgerAgeSeconds} s ago\`);
@@ -137,19 +137,19 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: "an agent dials itself",
-    file: "agent/apply/ownNetwork.ts",
+    file: "agent/apply/choose/ownNetwork.ts",
     find: "if (ownAddresses.has(peer.peerString)) {",
     replace: "if (ownAddresses.size > 1000) {",
   },
   {
     name: "networks are mixed",
-    file: "agent/apply/ownNetwork.ts",
+    file: "agent/apply/choose/ownNetwork.ts",
     find: 'return stated === passphrase && (named ?? stated) === passphrase ? "member" : "stranger";',
     replace: 'return "member";',
   },
   {
     name: "a validator of an unknown network is dialed before it answers",
-    file: "agent/apply/contact/UncertainPeers.ts",
+    file: "agent/apply/identify/UncertainPeers.ts",
     find: "return isOpen ? { ...contact, planned: false, isAwaited: true } : contact;",
     replace: "return contact;",
   },
@@ -161,43 +161,43 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: "the mounted list counts, whatever the agent sees",
-    file: "agent/apply/choosePeers.ts",
+    file: "agent/apply/choose/choosePeers.ts",
     find: 'if (picture?.fresh) return choose("picture", "its answer is up to date", picture);',
     replace: "",
   },
   {
     name: "a list from before the picture's proof counts",
-    file: "agent/apply/choosePeers.ts",
+    file: "agent/apply/choose/choosePeers.ts",
     find: "if (mounted && isPublished && picture && mounted.receivedAt > picture.provenAt)",
     replace: "if (mounted && picture)",
   },
   {
     name: "a list that nobody published counts",
-    file: "agent/apply/choosePeers.ts",
+    file: "agent/apply/choose/choosePeers.ts",
     find: "const isPublished = (mounted?.document.revision.epoch ?? 0) > 0;",
     replace: "const isPublished = true;",
   },
   {
     name: "the mounted list never counts",
-    file: "agent/apply/choosePeers.ts",
+    file: "agent/apply/choose/choosePeers.ts",
     find: "if (mounted && isPublished && picture && mounted.receivedAt > picture.provenAt)",
     replace: "if (mounted && isPublished && picture && mounted.receivedAt > Infinity)",
   },
   {
     name: "no first picture is waited for",
-    file: "agent/apply/choosePeers.ts",
+    file: "agent/apply/choose/choosePeers.ts",
     find: "if (!picture && !waited) return undefined;",
     replace: "if (!picture && !waited && !mounted) return undefined;",
   },
   {
     name: "a stale picture counts for ever",
-    file: "agent/apply/PeerSelection.ts",
+    file: "agent/apply/choose/PeerSelection.ts",
     find: "const fresh = this.#staleSince === undefined || this.#countsFor() > 0;",
     replace: "const fresh = this.#staleSince === undefined || this.#countsFor() > -Infinity;",
   },
   {
     name: "an agent does not look whether its picture is fresh again",
-    file: "agent/apply/PeerSelection.ts",
+    file: "agent/apply/choose/PeerSelection.ts",
     find: 'if (this.#chosen.source !== "picture") return recheck;',
     replace: 'if (this.#chosen.source !== "picture") return Infinity;',
   },
@@ -210,7 +210,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: "Core is asked to reload when the picture changes",
-    file: "agent/apply/assessPeering.ts",
+    file: "agent/apply/choose/assessPeering.ts",
     find: "basis, obstacle, mounted: read };",
     replace: "basis, obstacle, mounted: mounted && reloadable(chosen.peers, membership) };",
   },

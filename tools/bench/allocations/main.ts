@@ -1,5 +1,5 @@
 import { makeReview, openHandler } from "../handler/openHandler.ts";
-import { openLook } from "./openLook.ts";
+import { openLook } from "./openReconcile.ts";
 
 /** Prints the bytes that one call allocates. The arguments give the operation and its size; see countAllocations. */
 

@@ -4,7 +4,7 @@ import { planPeers } from "../../../../agent/discover/plan/planPeers.ts";
 import { readEndpointSlice } from "../../../../agent/discover/read/readEndpointSlice.ts";
 import { readLoadBalancer } from "../../../../agent/discover/read/readLoadBalancer.ts";
 import { readStellarNode } from "../../../../agent/discover/read/readStellarNode.ts";
-import type { Picture } from "../../../../agent/Picture.ts";
+import type { Picture } from "../../../../agent/PeerView.ts";
 import { isNamed } from "../../../../lib/contract/Peer.ts";
 import { staticPeers } from "../../../../lib/contract/settings/staticPeers.ts";
 import { objects } from "../objects.ts";

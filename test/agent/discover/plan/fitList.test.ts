@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import * as fc from "fast-check";
 import { fitList } from "../../../../agent/discover/plan/fitList.ts";
-import type { Picture } from "../../../../agent/Picture.ts";
+import type { Picture } from "../../../../agent/PeerView.ts";
 import { hasUnknownNetwork, networkOf } from "../../../../lib/contract/networks.ts";
 import { comparePeers, type Peer } from "../../../../lib/contract/Peer.ts";
 import { renderPeers } from "../../../../lib/contract/renderPeers.ts";

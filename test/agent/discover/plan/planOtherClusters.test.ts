@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { objects } from "../objects.ts";
-import { planDialing } from "../../../../agent/apply/planDialing.ts";
+import { planDialing } from "../../../../agent/apply/choose/planDialing.ts";
 import { parsePeerDocument } from "../../../../lib/contract/parsePeerDocument.ts";
 import { renderPeers } from "../../../../lib/contract/renderPeers.ts";
 import { picture } from "../picture.ts";

@@ -1,0 +1,193 @@
+import { type AnyPeer, isNamed, tenantOf } from "../../../lib/contract/Peer.ts";
+import type { Clock } from "../../../lib/runtime/Clock.ts";
+import type { Random } from "../../../lib/runtime/Random.ts";
+import type { AgentSettings } from "../../agentSettings.ts";
+import type { CorePeer } from "../../core/CoreApi.ts";
+import type { PeerProbe } from "../../core/PeerProbe.ts";
+import { Lookups } from "./Lookups.ts";
+import type { Contact } from "./PeerTargets.ts";
+
+/** A connection of Core with a pod that its validator has left. */
+export interface StaleConnection {
+  readonly connection: CorePeer;
+  /** The validator's entry and its pod's address, as they were. */
+  readonly former: Pick<Origin, "peer" | "podAddress">;
+  /** Its entry now, if it has one. */
+  readonly successor: AnyPeer | undefined;
+  /**
+   * `dead`: the node id answers at the new address, and not at the old. `duplicate`: it answers at both. `unproven`:
+   * neither is known.
+   */
+  readonly verdict: "dead" | "duplicate" | "unproven";
+}
+
+/** Whom a connection was made with. */
+interface Origin {
+  readonly peer: AnyPeer;
+  /** The peerString, if the pod's own address is unknown. */
+  readonly podAddress: string;
+  /** Of the connection. */
+  readonly address: string;
+  /** When the connection was first seen, and when the validator was first seen to have left, in monotonic milliseconds. */
+  readonly seenAt: number;
+  leftAt?: number | undefined;
+}
+
+interface StaleOptions {
+  readonly probe: PeerProbe;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly settings: Pick<AgentSettings, "pod">;
+  /** An address answered, or stopped answering. */
+  readonly onChange: () => void;
+}
+
+export interface Listing {
+  /** Possible peers of Core, and the entries for each by peerString. */
+  readonly others: readonly AnyPeer[];
+  readonly entriesAt: ReadonlyMap<string, readonly AnyPeer[]>;
+  /** The pods' own addresses by peerString, where others are advertised. */
+  readonly podAddresses: ReadonlyMap<string, string>;
+}
+
+/** In milliseconds. The new Core is cut off until it is found, and a lost node never answers. */
+const probes = { deadline: 2_000, refresh: 10_000, retry: { initial: 1_000, maximum: 1_000 } };
+
+/** Milliseconds after which a connection is known to be alive. Dead ones lasted 68 to 140 s (measured, 27.1.0). */
+const survival = 300_000;
+
+/** Seconds by which Core's age of a connection may lag: it is rounded down, and read a moment earlier. */
+const ageTolerance = 3;
+
+/** Names a validator, whichever address it has. */
+export function validatorKey({ cluster, name, namespace }: AnyPeer): string {
+  return `${cluster === undefined ? "" : `${cluster}/`}${namespace}/${name}`;
+}
+
+function podAddressOf({ peerString }: AnyPeer, { podAddresses }: Pick<Listing, "podAddresses">): string {
+  return podAddresses.get(peerString) ?? peerString;
+}
+
+/** The mounted list has no pod addresses, and a validator's name depends on the source. Neither is a move. */
+function hasLeft({ peer, podAddress }: Origin, listing: Listing): boolean {
+  const isSame = (other: AnyPeer): boolean => validatorKey(other) === validatorKey(peer);
+  const entries = listing.entriesAt.get(peer.peerString) ?? [];
+  const entry = entries.find(isSame) ?? listing.others.find(isSame) ?? entries[0];
+  if (!entry) return true;
+  if (entry.peerString === podAddress) return false;
+  const present = listing.podAddresses.get(entry.peerString);
+  return present === undefined ? entry.peerString !== peer.peerString : present !== podAddress;
+}
+
+/**
+ * Finds Core's connections with pods that their validators have left. If a node vanishes without closing its sockets,
+ * Core keeps them for a minute or two (Peer::recurrentTimerExpired in src/overlay/Peer.cpp, v27.1.0), and refuses the same
+ * node id from the new pod.
+ */
+export class StaleConnections {
+  readonly #options: StaleOptions;
+  /** By node id. */
+  readonly #origins = new Map<string, Origin>();
+  readonly #ids: Lookups<string>;
+  /** Planned validators of the agent's namespace without a connection, as of the last check. */
+  #unconnected: readonly AnyPeer[] = [];
+  #passphrase = "";
+
+  constructor(options: StaleOptions) {
+    this.#options = options;
+    this.#ids = new Lookups({
+      ...options,
+      ...probes,
+      lookUp: (key, signal) =>
+        options.probe.identify(key.slice(key.indexOf(" ") + 1), this.#passphrase, signal),
+    });
+  }
+
+  /** Runs until the signal aborts, then rejects with its reason. */
+  run(signal: AbortSignal): Promise<void> {
+    return this.#ids.run(signal);
+  }
+
+  /** While Core's connections are unknown, none is stale and nobody is asked. */
+  pause(): readonly StaleConnection[] {
+    this.#ids.want([]);
+    return [];
+  }
+
+  /** The stale ones among these connections. Starts to ask their old and new addresses who answers there. */
+  find(connections: readonly CorePeer[], listing: Listing, passphrase: string): readonly StaleConnection[] {
+    const now = this.#options.clock.monotonic();
+    this.#passphrase = passphrase;
+    const stale: StaleConnection[] = [];
+    const asked: string[] = [];
+    for (const [id, origin] of this.#origins) {
+      const connection = connections.find((each) => each.id === id && each.address === origin.address);
+      const isReplaced = (connection?.ageSeconds ?? Infinity) + ageTolerance < (now - origin.seenAt) / 1_000;
+      if (!connection || isReplaced) this.#origins.delete(id);
+      else if (hasLeft(origin, listing)) {
+        origin.leftAt ??= now;
+        const found = this.#examine(connection, origin, listing, asked);
+        if (!found) continue;
+        const isAlive = found.verdict === "duplicate" ? !isTwoPods(found) : now - origin.leftAt >= survival;
+        if (isAlive) this.#origins.delete(id);
+        else stale.push(found);
+      } else origin.leftAt = undefined;
+    }
+    this.#ids.want(asked);
+    return stale;
+  }
+
+  /**
+   * Notes whom Core's connections are with. Anyone can advertise any address and claim any node id, so outside the
+   * agent's namespace only a connection at the pod's own address counts: that address can be asked if it is alive.
+   */
+  remember(contacts: readonly Contact[], listing: Pick<Listing, "podAddresses">): void {
+    const { clock, settings } = this.#options;
+    const unconnected: AnyPeer[] = [];
+    for (const { connection, peer, planned } of contacts) {
+      if (peer.nodeType === "External" || isNamed(peer)) continue;
+      const isOwn = tenantOf(peer) === settings.pod.namespace;
+      if (connection?.authenticated !== true) {
+        if (isOwn && planned) unconnected.push(peer);
+        continue;
+      }
+      const { address, id } = connection;
+      const podAddress = podAddressOf(peer, listing);
+      const known = this.#origins.get(id);
+      // The mounted list does not make the agent forget a pod's address.
+      if (known && (known.peer === peer || podAddress === peer.peerString)) continue;
+      if (id !== "" && (isOwn || address === podAddress))
+        this.#origins.set(id, { peer, podAddress, address, seenAt: known?.seenAt ?? clock.monotonic() });
+    }
+    this.#unconnected = unconnected;
+  }
+
+  /** Adds the keys that it needs answers for to `asked`. Undefined while no pod may be the successor. */
+  #examine(
+    connection: CorePeer,
+    former: Origin,
+    listing: Listing,
+    asked: string[],
+  ): StaleConnection | undefined {
+    const ask = (address: string): boolean | undefined => {
+      const key = `${connection.id} ${address}`;
+      asked.push(key);
+      const { failure, value } = this.#ids.get(key);
+      return failure === undefined && value === undefined ? undefined : !failure && value === connection.id;
+    };
+    const same = listing.others.find((other) => validatorKey(other) === validatorKey(former.peer));
+    // The pod of a Deployment returns under another name.
+    const renamed = this.#unconnected.filter((other) => tenantOf(other) === tenantOf(former.peer));
+    const candidates = (same ? [same] : renamed).filter((other) => !isNamed(other));
+    if (candidates.length === 0) return undefined;
+    const isOldAlive = ask(former.podAddress);
+    const moved = candidates.find((other) => ask(podAddressOf(other, listing)) === true);
+    const verdict = !moved || isOldAlive === undefined ? "unproven" : isOldAlive ? "duplicate" : "dead";
+    return { connection, former, successor: moved ?? same, verdict };
+  }
+}
+
+/** Two addresses of another cluster, or two advertised ones, may lead to one Core. */
+function isTwoPods({ former: { peer, podAddress } }: StaleConnection): boolean {
+  return peer.cluster === undefined && (peer.external !== true || podAddress !== peer.peerString);
+}

@@ -1,0 +1,114 @@
+import type { AnyPeer } from "../../../lib/contract/Peer.ts";
+import type { CorePeer } from "../../core/CoreApi.ts";
+import type { NetworkProbes, NetworkQuestion } from "../../core/NetworkProbes.ts";
+import type { Contact } from "./PeerTargets.ts";
+
+/** Why an uncertain peer is left out of the plan, by peerString. */
+export type Exclusions = ReadonlyMap<string, "elsewhere" | "slow" | "silent">;
+
+interface UncertainQuery {
+  /** The entries that don't say whether they are on Core's network, by peerString. */
+  readonly uncertain: ReadonlyMap<string, AnyPeer>;
+  readonly contacts: readonly Contact[];
+  /** The pods' own addresses by peerString, where others are advertised. */
+  readonly podAddresses: ReadonlyMap<string, string>;
+  readonly connections: readonly CorePeer[];
+  /** Core's own. */
+  readonly passphrase: string;
+  /** True if Core was asked to connect to this address, to no avail. */
+  readonly isUnreached: (address: string) => boolean;
+}
+
+interface Asked {
+  readonly peer: AnyPeer;
+  /** An address that gets another owner, or a Core with another passphrase, needs a new answer. */
+  readonly key: string;
+}
+
+/**
+ * Decides which of the uncertain peers are on Core's network. The plan treats all of them as members at first. Only
+ * those that it picks are asked, so an agent asks about as many peers as it dials. A peer is dialed once its Core has
+ * answered for this network. Any other leaves the plan, which then picks the next one, and is asked again later.
+ */
+export class UncertainPeers {
+  readonly #probes: NetworkProbes;
+  #asked: ReadonlyMap<string, Asked> = new Map();
+  #excluded: Exclusions = new Map();
+
+  constructor(probes: NetworkProbes) {
+    this.#probes = probes;
+  }
+
+  /** Returns the same map while nothing changes, because plans depend on it. */
+  excluded(): Exclusions {
+    const excluded = new Map<string, "elsewhere" | "slow" | "silent">();
+    for (const [peerString, { key }] of this.#asked) {
+      const answer = this.#probes.get(key);
+      if (answer && answer.is !== "on") excluded.set(peerString, answer.is);
+    }
+    const before = this.#excluded;
+    const isSame =
+      excluded.size === before.size && [...excluded].every(([at, why]) => before.get(at) === why);
+    if (!isSame) this.#excluded = excluded;
+    return this.#excluded;
+  }
+
+  /** The peers whose Cores have never answered, and why. */
+  silent(): readonly { readonly peer: AnyPeer; readonly detail: string }[] {
+    return [...this.#asked.values()].flatMap(({ key, peer }) => {
+      const answer = this.#probes.get(key);
+      return answer?.is === "silent" ? [{ peer, detail: answer.detail }] : [];
+    });
+  }
+
+  /** True while a planned peer has yet to answer, or no peer is planned and a slow one may still turn out to be one. */
+  isAsking(contacts: readonly Contact[]): boolean {
+    if (contacts.some(({ isAwaited = false }) => isAwaited)) return true;
+    return !contacts.some(({ planned }) => planned) && [...this.#excluded.values()].includes("slow");
+  }
+
+  /** Asks what the plan needs to know. Returns the contacts, of which only proven members stay planned. */
+  admit(query: UncertainQuery): readonly Contact[] {
+    const { contacts, uncertain } = query;
+    if (uncertain.size + this.#asked.size === 0) return contacts;
+    this.#follow(query);
+    return contacts.map((contact) => {
+      const asked = this.#asked.get(contact.peer.peerString);
+      const isOpen = contact.planned && asked !== undefined && this.#probes.get(asked.key)?.is !== "on";
+      return isOpen ? { ...contact, planned: false, isAwaited: true } : contact;
+    });
+  }
+
+  #follow({ connections, contacts, isUnreached, passphrase, podAddresses, uncertain }: UncertainQuery): void {
+    const planned = new Map(
+      contacts.filter((each) => each.planned).map((each) => [each.peer.peerString, each]),
+    );
+    const connected = new Set(
+      connections.flatMap(({ address, authenticated }) => (authenticated ? address : [])),
+    );
+    const asked = new Map<string, Asked>();
+    const questions = new Map<string, NetworkQuestion>();
+    const proven: string[] = [];
+    for (const peerString of new Set([...planned.keys(), ...this.#asked.keys()])) {
+      const peer = uncertain.get(peerString);
+      if (!peer) continue;
+      const address = podAddresses.get(peerString) ?? peerString;
+      const key = `${peer.namespace}/${peer.name} ${address} ${passphrase}`;
+      const contact = planned.get(peerString);
+      // Core completes a handshake only within its network.
+      const isProven = connected.has(address) || contact?.connection?.authenticated === true;
+      const isMember = this.#probes.get(key)?.is === "on";
+      const isInDoubt = contact?.addresses.some(isUnreached) === true;
+      asked.set(peerString, { peer, key });
+      questions.set(key, {
+        address,
+        passphrases: [passphrase],
+        isSettled: isProven || (isMember && !isInDoubt),
+      });
+      if (isProven) proven.push(key);
+    }
+    this.#asked = asked;
+    this.#probes.want(questions);
+    for (const key of proven) this.#probes.tell(key, passphrase);
+  }
+}

@@ -1,0 +1,67 @@
+import type { PeeringProblems } from "../../../lib/contract/status/AgentStatus.ts";
+import type { Log } from "../../../lib/runtime/Log.ts";
+
+interface Warning {
+  readonly event: "peers.omitted" | "peers.none" | "peers.shared-id" | "peers.shared-address";
+  /** Tells it from other warnings of the same event. Details may change without a new line. */
+  readonly subject: string;
+  readonly message: string;
+}
+
+/** Milliseconds for which a problem must last. A new pod is listed, and its peers listen, only after a moment. */
+const grace = 10_000;
+
+function warningsOf({
+  noPeers,
+  omission,
+  sharedAddresses = [],
+  sharedNodeIds = [],
+}: PeeringProblems): Warning[] {
+  const warnings: Warning[] = [];
+  const add = (event: Warning["event"], subject: string, message: string): void =>
+    void warnings.push({ event, subject, message });
+  if (omission)
+    add(
+      "peers.omitted",
+      omission.reason,
+      `this validator is not listed, so no other dials it: ${omission.detail}`,
+    );
+  if (noPeers) add("peers.none", noPeers.reason, `Core has no peer to connect to: ${noPeers.detail}`);
+  for (const { nodeId, pods } of sharedNodeIds)
+    add(
+      "peers.shared-id",
+      nodeId,
+      `${pods.join(" and ")} have the same node id, ${nodeId}: stop the copy, or give it another NODE_SEED`,
+    );
+  for (const { address, peers } of sharedAddresses)
+    add(
+      "peers.shared-address",
+      address,
+      `Core sees ${peers} peers at ${address} and sends each message to only one of them: if a mesh proxy runs in this pod, exclude the peer port from it`,
+    );
+  return warnings;
+}
+
+/** Warns once of each problem that lasts, and again if it returns. */
+export class ProblemLog {
+  readonly #log: Log;
+  /** When each current problem is to be logged, in monotonic milliseconds; infinite once it was. */
+  #dueAt: ReadonlyMap<string, number> = new Map();
+
+  constructor(log: Log) {
+    this.#log = log;
+  }
+
+  /** Returns the milliseconds until a problem is to be logged; infinite if none is. */
+  see(problems: PeeringProblems, now: number): number {
+    const dueAt = new Map<string, number>();
+    for (const { event, message, subject } of warningsOf(problems)) {
+      const key = `${event} ${subject}`;
+      const due = this.#dueAt.get(key) ?? now + grace;
+      if (due <= now) this.#log.warn({ event, subject }, message);
+      dueAt.set(key, due <= now ? Infinity : due);
+    }
+    this.#dueAt = dueAt;
+    return Math.min(...dueAt.values()) - now;
+  }
+}

@@ -1,0 +1,64 @@
+import type { Picture, PictureView } from "../../../agent/PeerView.ts";
+import type { Peer } from "../../../lib/contract/Peer.ts";
+import type { Clock } from "../../../lib/runtime/Clock.ts";
+import { makeDocument } from "./makeDocument.ts";
+
+/** A picture that the test sets. It is absent at first, then continuously proven until `cutOff`. */
+export class ScriptedPicture implements PictureView {
+  /** True once an API request has failed. */
+  failed = false;
+  readonly #clock: Clock;
+  #picture: Picture | undefined;
+  #hash: string | undefined;
+  #changedAt = 0;
+  /** Monotonic milliseconds of the last proof; undefined while it is proven at every moment. */
+  #provenAt: number | undefined;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  /** Makes the API show these peers. */
+  see(peers: readonly Peer[], more: Partial<Picture> = {}): void {
+    const { hash } = makeDocument(peers);
+    if (hash !== this.#hash) this.#changedAt = this.#clock.monotonic();
+    this.#picture = { peers, omissions: [], ...more };
+    this.#hash = hash;
+  }
+
+  /** Makes the API unreachable, starting `since` milliseconds ago. */
+  cutOff(since = 0): void {
+    this.#provenAt = this.#clock.monotonic() - since;
+  }
+
+  /** Makes the API reachable again, with the same peers. */
+  restore(): void {
+    this.#provenAt = undefined;
+  }
+
+  get peers(): readonly Peer[] | undefined {
+    return this.#picture?.peers;
+  }
+
+  current(): Picture | undefined {
+    return this.#picture;
+  }
+
+  age(): number {
+    if (!this.#picture) return Infinity;
+    const now = this.#clock.monotonic();
+    return now - (this.#provenAt ?? now);
+  }
+
+  unchangedFor(): number {
+    return this.#picture ? this.#clock.monotonic() - this.#changedAt : 0;
+  }
+
+  hash(): string | undefined {
+    return this.#hash;
+  }
+
+  hasFailed(): boolean {
+    return this.failed;
+  }
+}

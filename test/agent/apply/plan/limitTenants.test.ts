@@ -1,0 +1,66 @@
+import assert from "node:assert/strict";
+import { describe, it } from "node:test";
+import type { Contact } from "../../../../agent/apply/identify/PeerTargets.ts";
+import { limitTenants } from "../../../../agent/apply/plan/limitTargets.ts";
+import type { FormerDial } from "../../../../agent/apply/history/TenantDials.ts";
+import { makeValidator } from "../makeValidator.ts";
+
+function missing(index: number, namespace: string): Contact {
+  const peer = makeValidator(index, { namespace });
+  const addresses = [peer.peerString];
+  const common = { planned: true, connection: undefined, isSelf: false, answers: false, problem: undefined };
+  return { peer, addresses, tenants: [namespace], ...common };
+}
+
+function connected(index: number, namespace: string): Contact {
+  const contact = missing(index, namespace);
+  const address = contact.peer.peerString;
+  return { ...contact, connection: { address, direction: "outbound", authenticated: true, id: "" } };
+}
+
+const contacts = [connected(2, "a"), missing(3, "a"), missing(4, "a"), missing(5, "b")];
+
+/** The names of the peers that stay planned, given `former` connections to former addresses of tenant `a`. */
+function planned(
+  former: number,
+  { spare = 0, namespace = "own", isConnected = true, others = [""] } = {},
+): string {
+  const dials = Array.from({ length: former }, (): FormerDial => ({ tenants: ["a"], at: 0, isConnected }));
+  const shared = contacts.map((contact, index) => {
+    const other = others[index] ?? "";
+    return other === "" ? contact : { ...contact, tenants: [other, ...contact.tenants] };
+  });
+  const left = limitTenants(shared, dials, { spare, namespace });
+  return left.flatMap((contact) => (contact.planned ? [contact.peer.name] : [])).join(" ");
+}
+
+describe("a tenant's missing peers", () => {
+  it("stay planned while its former addresses hold fewer slots than they need", () => {
+    assert.equal(planned(0), "v2 v3 v4 v5");
+    assert.equal(planned(1), "v2 v3 v4 v5");
+  });
+
+  it("are no longer planned once its former addresses hold their slots, unlike its connected ones and others", () => {
+    assert.equal(planned(2), "v2 v5");
+  });
+
+  it("may also take the slots that the plan does not need", () => {
+    assert.equal(planned(3, { spare: 2 }), "v2 v3 v4 v5");
+    assert.equal(planned(4, { spare: 2 }), "v2 v5");
+  });
+
+  it("stay planned if others with free slots, or the agent's own namespace, list them too", () => {
+    assert.equal(planned(9, { others: ["", "b", "own"] }), "v2 v3 v4 v5");
+    assert.equal(planned(9, { others: ["", "b"] }), "v2 v3 v5");
+  });
+
+  it("do not include those of others that it lists", () => {
+    assert.equal(planned(2, { others: ["", "", "", "a"] }), "v2 v5");
+    assert.equal(planned(1, { others: ["", "b", "b", "a"] }), "v2 v3 v4 v5");
+  });
+
+  it("stay planned if its former addresses are not connected, or in the agent's own namespace", () => {
+    assert.equal(planned(9, { isConnected: false }), "v2 v3 v4 v5");
+    assert.equal(planned(9, { namespace: "a" }), "v2 v3 v4 v5");
+  });
+});

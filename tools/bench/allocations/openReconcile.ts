@@ -1,0 +1,48 @@
+import { parseAgentSettings } from "../../../agent/agentSettings.ts";
+import { Applier } from "../../../agent/apply/Applier.ts";
+import type { ChosenPeers } from "../../../agent/apply/choose/choosePeers.ts";
+import type { CoreApi, CorePeer } from "../../../agent/core/CoreApi.ts";
+import { systemClock as clock } from "../../../lib/runtime/Clock.ts";
+import { systemRandom as random } from "../../../lib/runtime/Random.ts";
+import { makeInfo } from "../../../test/agent/apply/makeInfo.ts";
+import { makeValidator } from "../../../test/agent/apply/makeValidator.ts";
+import { RecordedApplyMetrics } from "../../../test/agent/apply/RecordedApplyMetrics.ts";
+import { RecordedLog } from "../../../test/lab/RecordedLog.ts";
+
+/** Returns the check that an agent runs every 30 s in steady state, with its Core connected to all validators. */
+export function openLook(validators: number): () => Promise<unknown> {
+  const peers = Array.from({ length: validators }, (_, index) => makeValidator(index + 1));
+  const [own = makeValidator(1), ...others] = peers;
+  const connections = others.map(({ name, peerString }): CorePeer => {
+    return { address: peerString, direction: "outbound", authenticated: true, id: name };
+  });
+  const chosen: ChosenPeers = { peers, source: "picture", reason: "", hash: "", since: 0 };
+  const done = { ok: true, value: undefined } as const;
+  const core: CoreApi = {
+    info: async () => ({ ok: true, value: makeInfo() }),
+    peers: async () => ({ ok: true, value: { connections, unread: 0 } }),
+    connect: async () => done,
+    dropPeer: async () => done,
+    quorumSet: async () => ({ ok: true, value: new Set() }),
+    refusedOutbound: async () => ({ ok: true, value: 0 }),
+    configReload: async () => done,
+  };
+  const { signal } = new AbortController();
+  const applier = new Applier({
+    core,
+    probe: { resolve: async () => [], identify: async () => "" },
+    selection: { choose: () => chosen, changesIn: () => Infinity, differsFor: () => 0 },
+    mounted: { present: () => undefined },
+    clock,
+    random,
+    log: new RecordedLog(),
+    settings: parseAgentSettings({
+      POD_NAME: `${own.name}-0`,
+      POD_NAMESPACE: own.namespace,
+      POD_UID: "c0ffee",
+      POD_IP: own.ip,
+    }),
+    metrics: new RecordedApplyMetrics(),
+  });
+  return () => applier.look(signal);
+}
