@@ -14,7 +14,7 @@ import type { AgentSettings } from "./agentSettings.ts";
 import { Applier } from "./apply/Applier.ts";
 import type { ApplyMetrics } from "./apply/report/ApplyReport.ts";
 import { PeerSelection } from "./apply/choose/PeerSelection.ts";
-import { mayLead, seesEnough, standsForElection } from "./candidacy.ts";
+import { mayLead, isViewRecent, isPreferredCandidate } from "./candidacy.ts";
 import type { CoreApi } from "./core/CoreApi.ts";
 import type { PeerProbe } from "./core/PeerProbe.ts";
 import { Discovery, type DiscoveryMetrics } from "./discover/Discovery.ts";
@@ -218,7 +218,7 @@ export class Agent {
       stop.release();
       signal.throwIfAborted();
       this.#takesPart = false;
-      if (!seesEnough(this.#discovery.age()))
+      if (!isViewRecent(this.#discovery.age()))
         this.#options.log.warn(
           { event: "leader.failed" },
           "no candidate until it can read the validators again: it could not for three minutes",
@@ -233,7 +233,7 @@ export class Agent {
   /** Waits until this agent may lead and sees enough for it, or until that ends. */
   async #awaitRight(wanted: boolean, signal: AbortSignal): Promise<void> {
     const { clock } = this.#options;
-    while ((this.#mayLead() && seesEnough(this.#discovery.age())) !== wanted) {
+    while ((this.#mayLead() && isViewRecent(this.#discovery.age())) !== wanted) {
       // The election beats by itself.
       if (wanted) this.#election.beat();
       await this.#pictured.wait(clock, look, signal);
@@ -247,7 +247,7 @@ export class Agent {
 
   #onPicture(): void {
     const { namespace, name } = this.#options.settings.pod;
-    this.#stands = standsForElection({ namespace, pod: name }, this.#discovery.current()?.peers);
+    this.#stands = isPreferredCandidate({ namespace, pod: name }, this.#discovery.current()?.peers);
     this.#pictured.notify();
     this.#elector.notify();
     this.#publisher.notify();

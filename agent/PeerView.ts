@@ -3,7 +3,7 @@ import type { Omission } from "../lib/contract/status/AgentStatus.ts";
 import type { AnyPeer, NamedPeer, Peer } from "../lib/contract/Peer.ts";
 
 /** The validators as this agent sees them in the API. */
-export interface Picture {
+export interface PeerView {
   /** What the list has. */
   readonly peers: readonly Peer[];
   /** Validators behind load balancers that have only a hostname. Agents dial them, but can't list them. */
@@ -18,14 +18,14 @@ export interface Picture {
 }
 
 /** True if two pictures with the same `peers` agree in everything else. */
-export function isSamePicture(a: Picture, b: Picture): boolean {
+export function isSamePeerView(a: PeerView, b: PeerView): boolean {
   return isDeepStrictEqual({ ...a, peers: [] }, { ...b, peers: [] });
 }
 
 /** Read access to the agent's picture. */
-export interface PictureView {
+export interface PeerViewReader {
   /** The last complete picture; undefined before the first. API errors never change it. */
-  current(): Picture | undefined;
+  current(): PeerView | undefined;
   /** Milliseconds since the picture was last known to match the API; infinite before the first. */
   age(): number;
   /** Milliseconds since the peers last changed; 0 before the first picture. */

@@ -3,7 +3,7 @@ import type { Peer } from "../lib/contract/Peer.ts";
 import type { AgentSettings } from "./agentSettings.ts";
 import { isOwnEntry, ownIdentityOf } from "./apply/choose/ownNetwork.ts";
 import { Memo } from "./discover/plan/Memo.ts";
-import type { Picture } from "./PeerView.ts";
+import type { PeerView } from "./PeerView.ts";
 
 /** Number of candidates in larger fleets: enough that most of them can fail at once. */
 const electorate = 7;
@@ -30,7 +30,7 @@ const hashes = new Memo<string>();
  *
  * A chosen pod may have no agent. The other agents notice that; see lib/kube/election/Standby.
  */
-export function standsForElection(own: OwnPod, peers: readonly Peer[] | undefined): boolean {
+export function isPreferredCandidate(own: OwnPod, peers: readonly Peer[] | undefined): boolean {
   if (!peers) return false;
   const ownKey = `${own.namespace}/${own.pod}`;
   const ownHash = hashOf(ownKey);
@@ -54,7 +54,7 @@ export function standsForElection(own: OwnPod, peers: readonly Peer[] | undefine
  */
 export function mayLead(
   settings: Pick<AgentSettings, "candidate" | "pod" | "corePeerPort">,
-  picture: Picture | undefined,
+  picture: PeerView | undefined,
 ): boolean {
   if (settings.candidate !== "auto") return settings.candidate === "true";
   if (!picture) return false;
@@ -67,6 +67,6 @@ export function mayLead(
  * Whether an agent whose picture last matched the API `age` milliseconds ago may take part in the election. It alone may
  * lack the right, or the way, to read; if only such agents were candidates, they would pass the Lease to each other.
  */
-export function seesEnough(age: number): boolean {
+export function isViewRecent(age: number): boolean {
   return age < blind;
 }

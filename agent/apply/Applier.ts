@@ -19,14 +19,14 @@ import type { PodEvents } from "../PodEvents.ts";
 import { type ApplyMetrics, ApplyReport } from "./report/ApplyReport.ts";
 import { assessPeering, type Obstacle, type Peering } from "./choose/assessPeering.ts";
 import type { ChosenPeers } from "./choose/choosePeers.ts";
-import { areInVain, describePeers, withUnplanned } from "./report/describePeers.ts";
-import { type Contact, PeerContacts } from "./identify/PeerTargets.ts";
-import { limitTenants, needContacts } from "./plan/limitTargets.ts";
+import { haveFailed, describePeers, withUnplanned } from "./report/describePeers.ts";
+import { type PeerTarget, PeerTargets } from "./identify/PeerTargets.ts";
+import { limitTenants, omitUnneeded } from "./plan/limitTargets.ts";
 import { UncertainPeers } from "./identify/UncertainPeers.ts";
 import { CoreActions } from "./act/takeStep.ts";
 import { isSelfSufficient } from "./observe/decideHealth.ts";
-import { decideStep, planNextLook, type Step } from "./plan/decideStep.ts";
-import { nextDialTarget } from "./plan/nextDialAddress.ts";
+import { decideStep, decideDelay, type Step } from "./plan/decideStep.ts";
+import { nextDialAddress } from "./plan/nextDialAddress.ts";
 import { isOutbound } from "./plan/describeOutbound.ts";
 import { type DropFindings, PeerDrops } from "./plan/planDrop.ts";
 import { type StaleConnection, StaleConnections } from "./identify/StaleConnections.ts";
@@ -64,7 +64,7 @@ interface Observation {
   readonly peering: Peering;
   readonly info: CoreInfo | undefined;
   readonly unreadPeers: number;
-  /** Of the contacts; undefined if Core's connections are unknown. */
+  /** Of the targets; undefined if Core's connections are unknown. */
   readonly peers: readonly PeerStatus[] | undefined;
   readonly problems: PeeringProblems;
 }
@@ -83,9 +83,9 @@ function withoutStale(
   return connections.filter((each) => !stale.some(({ connection }) => connection === each));
 }
 
-function addressesOf(contacts: readonly Contact[]): ReadonlySet<string> {
+function addressesOf(targets: readonly PeerTarget[]): ReadonlySet<string> {
   const all = new Set<string>();
-  for (const { addresses } of contacts) for (const address of addresses) all.add(address);
+  for (const { addresses } of targets) for (const address of addresses) all.add(address);
   return all;
 }
 
@@ -98,7 +98,7 @@ export class Applier {
   readonly #options: ApplierOptions;
   readonly #changed = new Notifier();
   readonly #actions: CoreActions;
-  readonly #contacts: PeerContacts;
+  readonly #targets: PeerTargets;
   readonly #probes: NetworkProbes;
   readonly #uncertain: UncertainPeers;
   readonly #stale: StaleConnections;
@@ -114,7 +114,7 @@ export class Applier {
     this.#options = options;
     this.#actions = new CoreActions(options);
     const notifying = { ...options, onChange: () => this.#changed.notify() };
-    this.#contacts = new PeerContacts(notifying);
+    this.#targets = new PeerTargets(notifying);
     this.#probes = new NetworkProbes(notifying);
     this.#uncertain = new UncertainPeers(this.#probes);
     this.#stale = new StaleConnections(notifying);
@@ -132,7 +132,7 @@ export class Applier {
   async run(signal: AbortSignal): Promise<void> {
     const tasks = {
       apply: (inner: AbortSignal) => this.#loop(inner),
-      contacts: (inner: AbortSignal) => this.#contacts.run(inner),
+      targets: (inner: AbortSignal) => this.#targets.run(inner),
       stale: (inner: AbortSignal) => this.#stale.run(inner),
       networks: (inner: AbortSignal) => this.#probes.run(inner),
     };
@@ -170,23 +170,23 @@ export class Applier {
     const connections = answer?.ok ? answer.value.connections : undefined;
     const stale = this.#findStale(peering, chosen, connections);
     const found = connections && this.#find(peering, chosen, withoutStale(connections, stale));
-    const contacts = found && this.#limit(peering, found, connections);
-    const { nodeId } = this.#contacts;
+    const targets = found && this.#limit(peering, found, connections);
+    const { nodeId } = this.#targets;
     const findings =
-      info.ok && chosen && contacts && !peering.obstacle
-        ? { chosen, contacts, connections, stale, nodeId, startedOn: info.value.startedOn }
+      info.ok && chosen && targets && !peering.obstacle
+        ? { chosen, targets, connections, stale, nodeId, startedOn: info.value.startedOn }
         : undefined;
     const step = findings
       ? await this.#drops.act(findings, this.#decide(peering, findings), signal)
       : nothing;
     const { attempts } = this.#actions;
-    const described = contacts && describePeers(contacts, (each) => attempts.at(each), clock.monotonic());
+    const described = targets && describePeers(targets, (each) => attempts.at(each), clock.monotonic());
     const peers = findings ? described?.map((status) => this.#drops.explain(status)) : described;
     const problems = findProblems(
       {
         peering,
         omissions: chosen?.omissions,
-        contacts,
+        targets,
         connections: connections ?? [],
         silent: this.#uncertain.silent(),
         nodeId,
@@ -196,7 +196,7 @@ export class Applier {
     );
     const unreadPeers = answer?.ok ? answer.value.unread : 0;
     this.#last = { peering, info: info.ok ? info.value : undefined, unreadPeers, peers, problems };
-    const isAsking = this.#uncertain.isAsking(contacts ?? []);
+    const isAsking = this.#uncertain.isAsking(targets ?? []);
     this.#report.look({ chosen, peering, peers, problems, isAsking, now: clock.monotonic() });
     this.#gauge(chosen);
     // An excluded address may have got another owner.
@@ -229,7 +229,7 @@ export class Applier {
       listed: last?.peering.isListed,
       ...last?.problems,
       peers: last?.peers ? withUnplanned(last.peers, last.peering.others) : [],
-      nodeId: this.#contacts.nodeId,
+      nodeId: this.#targets.nodeId,
       drops: this.#drops.status(),
       otherNetworks,
       usurping: usurping.map(({ namespace, name }) => `${namespace}/${name}`),
@@ -263,7 +263,7 @@ export class Applier {
     { basis, entriesAt, health, others, planned, uncertain }: Peering,
     chosen: ChosenPeers | undefined,
     connections: readonly CorePeer[],
-  ): readonly Contact[] {
+  ): readonly PeerTarget[] {
     const { attempts } = this.#actions;
     const now = this.#options.clock.monotonic();
     const known = {
@@ -272,47 +272,47 @@ export class Applier {
       passphrase: basis?.passphrase ?? "",
       isUnreached: (address: string): boolean => {
         const dials = attempts.dial(address);
-        return dials !== undefined && areInVain(dials, now);
+        return dials !== undefined && haveFailed(dials, now);
       },
     };
     const addresses = new Set(planned.map(({ peerString }) => peerString));
-    const found = this.#contacts.find({ ...known, others, entriesAt, planned: addresses });
-    const contacts = this.#uncertain.admit({ ...known, uncertain, contacts: found });
-    this.#stale.remember(contacts, known);
-    return health.verdict === "healthy" ? needContacts(contacts) : contacts;
+    const found = this.#targets.find({ ...known, others, entriesAt, planned: addresses });
+    const targets = this.#uncertain.admit({ ...known, uncertain, targets: found });
+    this.#stale.remember(targets, known);
+    return health.verdict === "healthy" ? omitUnneeded(targets) : targets;
   }
 
   /** Brings what is known of earlier dials up to date, and applies the limit per tenant. */
   #limit(
     { obstacle, planned: { length } }: Peering,
-    contacts: readonly Contact[],
+    targets: readonly PeerTarget[],
     connections: readonly CorePeer[],
-  ): readonly Contact[] {
-    if (obstacle) return contacts;
+  ): readonly PeerTarget[] {
+    if (obstacle) return targets;
     const { clock, settings } = this.#options;
     const { attempts, dials } = this.#actions;
     const now = clock.monotonic();
-    const planned = contacts.filter((contact) => contact.planned && !contact.isSelf);
+    const planned = targets.filter((target) => target.planned && !target.isSelf);
     if (!attempts.isEmpty) {
       // A pending handshake does not reset the backoff: a peer that never authenticates has one now and then.
       const authenticated = planned.filter(({ connection }) => connection?.authenticated);
       attempts.prune(addressesOf(planned), addressesOf(authenticated), now);
     }
-    if (planned.every(({ connection }) => connection)) return contacts;
+    if (planned.every(({ connection }) => connection)) return targets;
     dials.see(planned, connections, now);
     // A planned peer that called by itself needs no outbound slot.
     const callers = planned.filter(({ connection }) => connection?.direction === "inbound").length;
     const spare = settings.maxDialedPeers - length + callers;
-    return limitTenants(contacts, dials.former, { spare, namespace: settings.pod.namespace });
+    return limitTenants(targets, dials.former, { spare, namespace: settings.pod.namespace });
   }
 
   /** The next step, apart from drops. */
-  #decide({ health, mounted }: Peering, { contacts, stale }: DropFindings): Step {
+  #decide({ health, mounted }: Peering, { targets, stale }: DropFindings): Step {
     const { clock, settings } = this.#options;
     const { attempts, dials } = this.#actions;
     const { former } = dials;
     const now = clock.monotonic();
-    const planned = contacts.filter((contact) => contact.planned && !contact.isSelf);
+    const planned = targets.filter((target) => target.planned && !target.isSelf);
     // Core refuses a node id that it holds a connection with. Once that is gone, the peer is dialed at once.
     const blocked = planned.filter(({ peer }) =>
       stale.some(
@@ -321,8 +321,8 @@ export class Applier {
     );
     for (const { addresses } of blocked) attempts.forget(addresses);
     const missing = planned
-      .filter((contact) => !contact.connection && !blocked.includes(contact))
-      .flatMap((contact) => nextDialTarget(contact, attempts, stale) ?? []);
+      .filter((target) => !target.connection && !blocked.includes(target))
+      .flatMap((target) => nextDialAddress(target, attempts, stale) ?? []);
     const { verdict } = health;
     const setting = settings.reload;
     const step = decideStep({
@@ -351,7 +351,7 @@ export class Applier {
     const sinceAction = this.#options.clock.monotonic() - this.#actions.lastAt;
     const dialed = peers.filter(({ direction, state }) => state === "connected" && direction === "outbound");
     const isCrowded = connections.filter(isOutbound).length > dialed.length;
-    const next = planNextLook({ step, waitingFor, streak: this.#streak, peers, sinceAction, isCrowded });
+    const next = decideDelay({ step, waitingFor, streak: this.#streak, peers, sinceAction, isCrowded });
     return Math.min(next, this.#options.selection.changesIn());
   }
 
@@ -363,7 +363,7 @@ export class Applier {
     // A standalone Core has no /peers.
     const isUsable = !peering?.obstacle || peering.obstacle.reason === "no-peers-answer";
     const isAlone = isUsable && planned.length === 0 && info !== undefined && isSelfSufficient(info);
-    metrics.looked({
+    metrics.reconciled({
       healthy: healthy || isAlone,
       source: chosen?.source,
       planned: planned.length,

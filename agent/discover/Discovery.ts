@@ -8,7 +8,7 @@ import type { Log } from "../../lib/runtime/Log.ts";
 import { Notifier } from "../../lib/runtime/Notifier.ts";
 import type { Random } from "../../lib/runtime/Random.ts";
 import { runTasks } from "../../lib/runtime/runTasks.ts";
-import { isSamePicture, type Picture, type PictureView } from "../PeerView.ts";
+import { isSamePeerView, type PeerView, type PeerViewReader } from "../PeerView.ts";
 import { DiscoveryLog } from "./DiscoveryLog.ts";
 import { countBy, explainNobody, sampleOmissions } from "./plan/omissions.ts";
 import { planPeers } from "./plan/planPeers.ts";
@@ -64,13 +64,13 @@ const shown = 100;
  * `pollInterval` old. While the API fails, it stays unchanged and `age()` grows. A peer is removed only if the API
  * shows that it is gone.
  */
-export class Discovery implements PictureView {
+export class Discovery implements PeerViewReader {
   readonly #options: DiscoveryOptions;
   readonly #log: DiscoveryLog;
   readonly #caches: ReflectorSet;
   readonly #sources: Sources;
   readonly #notifier = new Notifier();
-  #picture: Picture | undefined;
+  #picture: PeerView | undefined;
   #hash: string | undefined;
   /** When the peers last changed, in monotonic milliseconds. */
   #changedAt: number | undefined;
@@ -101,7 +101,7 @@ export class Discovery implements PictureView {
     this.#sources = new Sources(this.#caches, clock, settings);
   }
 
-  current(): Picture | undefined {
+  current(): PeerView | undefined {
     return this.#picture;
   }
 
@@ -198,7 +198,7 @@ export class Discovery implements PictureView {
     this.#options.metrics.aged(this.age());
   }
 
-  #take(picture: Picture): void {
+  #take(picture: PeerView): void {
     const { metrics, onChange } = this.#options;
     const before = this.#picture;
     const hash = hashPeers(renderPeersJson(picture.peers));
@@ -214,7 +214,7 @@ export class Discovery implements PictureView {
       this.#changedAt = this.#options.clock.monotonic();
       metrics.changed();
       this.#log.peers(before?.peers, picture.peers);
-    } else if (before && isSamePicture(before, picture)) return;
+    } else if (before && isSamePeerView(before, picture)) return;
     onChange();
   }
 

@@ -7,7 +7,7 @@ import {
 import { parsePeerDocument } from "../../lib/contract/parsePeerDocument.ts";
 import type { Peer } from "../../lib/contract/Peer.ts";
 import type { NetworkAnswer, NetworkProbes } from "../core/NetworkProbes.ts";
-import type { Picture } from "../PeerView.ts";
+import type { PeerView } from "../PeerView.ts";
 import type { StoredDocument } from "./readStoredDocument.ts";
 
 /** The names that networkOf gives private networks. */
@@ -50,7 +50,7 @@ export class NetworkNames {
   }
 
   /** The picture's peers with the names that are known. `own`: the passphrase of this agent's Core. */
-  name({ peers, podAddresses }: Picture, stored: StoredDocument, own: string | undefined): readonly Peer[] {
+  name({ peers, podAddresses }: PeerView, stored: StoredDocument, own: string | undefined): readonly Peer[] {
     const unknown = new Map(peers.filter(hasUnknownNetwork).map((peer) => [peer, keyOf(peer)]));
     const passphrases = [...new Set([...(own === undefined ? [] : [own]), ...knownPassphrases.values()])];
     const tried = passphrases.map(networkOf);

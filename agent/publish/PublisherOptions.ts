@@ -4,7 +4,7 @@ import type { Heartbeat } from "../../lib/runtime/Heartbeat.ts";
 import type { Log } from "../../lib/runtime/Log.ts";
 import type { Random } from "../../lib/runtime/Random.ts";
 import type { PeerProbe } from "../core/PeerProbe.ts";
-import type { PictureView } from "../PeerView.ts";
+import type { PeerViewReader } from "../PeerView.ts";
 import type { PodEvents } from "../PodEvents.ts";
 import type { PublishMetrics } from "./PublisherLog.ts";
 
@@ -16,7 +16,7 @@ export interface PublisherOptions {
   readonly configMap: { readonly namespace: string; readonly name: string };
   /** This agent's holderIdentity, for the annotation. */
   readonly holder: string;
-  readonly picture: Pick<PictureView, "current" | "age" | "unchangedFor">;
+  readonly picture: Pick<PeerViewReader, "current" | "age" | "unchangedFor">;
   /** Asks validators of unknown networks. */
   readonly probe: PeerProbe;
   readonly settings: { readonly loopbackPeers: boolean };

@@ -137,7 +137,7 @@ export class ApplyPrometheus extends MetricSet implements ApplyMetrics, MountedM
     this.#confirmation.observe(milliseconds / 1_000);
   }
 
-  looked(gauges: ApplyGauges): void {
+  reconciled(gauges: ApplyGauges): void {
     const { healthy, source, planned, connected, unread, differs, quorum = {}, problems = {} } = gauges;
     this.#differs.set(differs / 1_000);
     this.#healthy.set(healthy ? 1 : 0);

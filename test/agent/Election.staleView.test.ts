@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { describe, it, type TestContext } from "node:test";
 import { Agent } from "../../agent/Agent.ts";
 import { parseAgentSettings } from "../../agent/agentSettings.ts";
-import { standsForElection } from "../../agent/candidacy.ts";
+import { isPreferredCandidate } from "../../agent/candidacy.ts";
 import { AgentMetrics } from "../../agent/status/AgentMetrics.ts";
 import { ApiError } from "../../lib/kube/ApiError.ts";
 import type { KubeApi } from "../../lib/kube/KubeApi.ts";
@@ -85,7 +85,7 @@ describe("candidates that lost the right to read validators", () => {
     await clock.advance(2 * minute);
     const peers = indices.map((index) => ({ ...makePeer(index), namespace, pod: `v${index}-0` }));
     for (const [at, index] of indices.entries())
-      if (standsForElection({ namespace, pod: `v${index}-0` }, peers)) loseRights(sights[at]);
+      if (isPreferredCandidate({ namespace, pod: `v${index}-0` }, peers)) loseRights(sights[at]);
     await clock.advance(minute);
     await create(9);
     await clock.advance(10 * minute);

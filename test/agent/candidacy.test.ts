@@ -2,7 +2,7 @@ import * as fc from "fast-check";
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { describe, it } from "node:test";
-import { standsForElection } from "../../agent/candidacy.ts";
+import { isPreferredCandidate } from "../../agent/candidacy.ts";
 import type { Peer } from "../../lib/contract/Peer.ts";
 import { makePeer } from "./publish/makePeer.ts";
 
@@ -24,26 +24,29 @@ function upTo(count: number): readonly number[] {
 /** The listed pods that stand for election. */
 function chosen(peers: readonly Peer[]): readonly string[] {
   const pods = new Set(peers.map(({ pod }) => pod ?? ""));
-  return [...pods].filter((pod) => standsForElection({ namespace, pod }, peers)).sort();
+  return [...pods].filter((pod) => isPreferredCandidate({ namespace, pod }, peers)).sort();
 }
 
-describe("standsForElection", () => {
+describe("isPreferredCandidate", () => {
   it("excludes agents without a picture", () => {
-    assert.equal(standsForElection({ namespace, pod: podOf(0) }, undefined), false);
+    assert.equal(isPreferredCandidate({ namespace, pod: podOf(0) }, undefined), false);
   });
 
   it("includes everyone in a fleet of seven, listed or not", () => {
     assert.equal(chosen(fleet(upTo(7))).length, 7);
-    assert.equal(standsForElection({ namespace, pod: "elsewhere" }, fleet(upTo(7))), true);
-    assert.equal(standsForElection({ namespace, pod: "elsewhere" }, []), true);
+    assert.equal(isPreferredCandidate({ namespace, pod: "elsewhere" }, fleet(upTo(7))), true);
+    assert.equal(isPreferredCandidate({ namespace, pod: "elsewhere" }, []), true);
   });
 
   it("includes seven of eight and of a hundred, but no unlisted pod", () => {
     for (const size of [8, 100]) {
       const peers = fleet(upTo(size));
       assert.equal(chosen(peers).length, 7);
-      assert.equal(standsForElection({ namespace, pod: "elsewhere" }, peers), false);
-      assert.equal(standsForElection({ namespace: "elsewhere", pod: chosen(peers)[0] ?? "" }, peers), false);
+      assert.equal(isPreferredCandidate({ namespace, pod: "elsewhere" }, peers), false);
+      assert.equal(
+        isPreferredCandidate({ namespace: "elsewhere", pod: chosen(peers)[0] ?? "" }, peers),
+        false,
+      );
     }
   });
 
@@ -57,7 +60,7 @@ describe("standsForElection", () => {
   it("separates pods with the same name in several namespaces", () => {
     const pod = podOf(0);
     const peers = upTo(8).map((number) => ({ ...makePeer(number), namespace: `n${number}`, pod }));
-    const standing = peers.filter((peer) => standsForElection({ namespace: peer.namespace, pod }, peers));
+    const standing = peers.filter((peer) => isPreferredCandidate({ namespace: peer.namespace, pod }, peers));
     assert.equal(standing.length, 7);
   });
 
@@ -70,7 +73,7 @@ describe("standsForElection", () => {
     const shuffled = fc.shuffledSubarray([...peers], { minLength: peers.length });
     fc.assert(
       fc.property(shuffled, (peers) => {
-        const stand = byHash.slice(0, 9).map(({ pod }) => standsForElection({ namespace, pod }, peers));
+        const stand = byHash.slice(0, 9).map(({ pod }) => isPreferredCandidate({ namespace, pod }, peers));
         assert.deepEqual(stand, [true, true, true, true, true, true, true, false, false]);
       }),
       { numRuns: 10 },

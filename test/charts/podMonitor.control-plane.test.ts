@@ -28,7 +28,7 @@ const healthy = {
 function agent(leading: boolean, of = installation): AgentMetrics {
   const metrics = new AgentMetrics({ version: "1", installation: of });
   metrics.leading(leading);
-  metrics.apply.looked(healthy);
+  metrics.apply.reconciled(healthy);
   return metrics;
 }
 
@@ -123,7 +123,7 @@ function testPodMonitor({ rules, podMonitor: monitor }: Monitoring): void {
         sharedAddresses: [{ address: "127.0.0.6:11625", peers: 2 }],
       } as const;
       const troubled = { healthy: false, connected: 1, differs: 700_000, quorum: { failAt: 1 }, problems };
-      apply.looked({ ...healthy, ...troubled });
+      apply.reconciled({ ...healthy, ...troubled });
       const inventing = (pod: string, metrics: Pod["metrics"]): Pod => ({
         labels: { namespace: "tenant", pod },
         metrics: async () =>
@@ -161,7 +161,7 @@ function testPodMonitor({ rules, podMonitor: monitor }: Monitoring): void {
       publish.withheld(reason);
     for (const verb of ["get", "list", "watch", "create", "update", "patch"])
       for (let code = 400; code < 412; code += 1) metrics.requested(verb, String(code));
-    apply.looked({ ...healthy, quorum: { agree: 2, missing: 1, delayed: 1, disagree: 1, failAt: 1 } });
+    apply.reconciled({ ...healthy, quorum: { agree: 2, missing: 1, delayed: 1, disagree: 1, failAt: 1 } });
     const text = await metrics.registry.metrics();
     const { length } = samplesOf(text);
     assert.ok(length > 150 && length * 3 < monitor.sampleLimit, `${length} samples`);

@@ -30,7 +30,7 @@ const metrics = {
     dialed: ignore,
     dropped: ignore,
     confirmed: ignore,
-    looked: ignore,
+    reconciled: ignore,
   },
   leading: ignore,
 };

@@ -7,7 +7,7 @@ import type { PodEvents } from "../../PodEvents.ts";
 import type { ApplyMetrics } from "../report/ApplyReport.ts";
 import { CoreAttempts } from "../history/CoreAttempts.ts";
 import type { Step } from "../plan/decideStep.ts";
-import { type DialTarget, TenantDials } from "../history/TenantDials.ts";
+import { type DialAddress, TenantDials } from "../history/TenantDials.ts";
 
 export interface CoreActionsOptions {
   readonly core: CoreApi;
@@ -64,7 +64,7 @@ export class CoreActions {
     this.#lastAt = this.#options.clock.monotonic();
   }
 
-  async #dial(peer: DialTarget, signal: AbortSignal): Promise<void> {
+  async #dial(peer: DialAddress, signal: AbortSignal): Promise<void> {
     const { ip, port, peerString } = peer;
     const { core, clock, log, metrics } = this.#options;
     const first = this.attempts.dial(peerString) === undefined;

@@ -7,8 +7,8 @@ import { hashAddresses } from "../../../lib/contract/renderPeers.ts";
 import type { Clock } from "../../../lib/runtime/Clock.ts";
 import type { Log } from "../../../lib/runtime/Log.ts";
 import type { MountedDocument } from "../../files/MountedList.ts";
-import { freshFor, type Picture, type PictureView } from "../../PeerView.ts";
-import { choosePeers, type ChosenPeers, type OwnPicture } from "./choosePeers.ts";
+import { freshFor, type PeerView, type PeerViewReader } from "../../PeerView.ts";
+import { choosePeers, type ChosenPeers, type ViewCandidate } from "./choosePeers.ts";
 
 const maxNamed = 20;
 
@@ -71,7 +71,7 @@ function rememberLast<A extends readonly object[], R>(derive: (...args: A) => R)
 }
 
 interface PeerSelectionOptions {
-  readonly picture: PictureView;
+  readonly picture: PeerViewReader;
   readonly mounted: { current(): MountedDocument | undefined };
   /** From the variable. Those of a picture replace them, however old it is. */
   readonly staticPeers: readonly AnyPeer[];
@@ -122,7 +122,7 @@ export class PeerSelection {
   #differsSince: number | undefined;
   #chosen: ChosenPeers | undefined;
   /** All peers of the last picture, in one array as long as it is the same: plans depend on it. */
-  readonly #peersOf = rememberLast(({ named = [], peers }: Picture) => [...peers, ...named]);
+  readonly #peersOf = rememberLast(({ named = [], peers }: PeerView) => [...peers, ...named]);
   readonly #confine = rememberLast((peers: readonly AnyPeer[]) => {
     const { onlyNamespace } = this.#options;
     if (onlyNamespace === undefined) return peers;
@@ -195,7 +195,7 @@ export class PeerSelection {
     return this.#differsSince === undefined ? 0 : this.#options.clock.monotonic() - this.#differsSince;
   }
 
-  #seen(): OwnPicture | undefined {
+  #seen(): ViewCandidate | undefined {
     const { clock, picture } = this.#options;
     const current = picture.current();
     const hash = picture.hash();
@@ -236,7 +236,7 @@ export class PeerSelection {
     return Math.max(0, this.#startedAt + firstPicture - clock.monotonic());
   }
 
-  #compare(picture: OwnPicture | undefined): void {
+  #compare(picture: ViewCandidate | undefined): void {
     const { clock, mounted } = this.#options;
     const list = mounted.current()?.document;
     const differs =

@@ -22,7 +22,7 @@ export interface ChosenPeers {
 type Found = Pick<ChosenPeers, "peers" | "podAddresses" | "omissions" | "hash" | "since">;
 
 /** The agent's own picture. */
-export interface OwnPicture extends Found {
+export interface ViewCandidate extends Found {
   /** When the picture last matched the API, in monotonic milliseconds. */
   readonly provenAt: number;
   /** The picture is recent enough to be used. */
@@ -30,7 +30,7 @@ export interface OwnPicture extends Found {
 }
 
 export interface PeerCandidates {
-  readonly picture: OwnPicture | undefined;
+  readonly picture: ViewCandidate | undefined;
   readonly mounted: MountedDocument | undefined;
   /** The wait for a first picture is over. */
   readonly waited: boolean;

@@ -107,10 +107,10 @@ function foreignPlaces(
 }
 
 /** What an entry says about its network. If it is `uncertain`, only its Core can tell. */
-type Standing = "member" | "stranger" | "uncertain";
+type NetworkMatch = "member" | "stranger" | "uncertain";
 
 /**
- * Returns the judge of entries. A known passphrase decides, whatever the network is called. Otherwise:
+ * Returns the match of entries. A known passphrase decides, whatever the network is called. Otherwise:
  *
  * - A static peer without a network is taken to be on this one. If it is not, Core refuses it.
  * - A validator without a network may be on any.
@@ -118,7 +118,7 @@ type Standing = "member" | "stranger" | "uncertain";
  * - Two names that users chose decide. The operator's `custom` and `custom-HASH` may stand for any private network, and
  *   a Core that has no chosen name may be on any named one.
  */
-function judgeOf(peers: readonly AnyPeer[], membership: Membership): (peer: AnyPeer) => Standing {
+function matcherOf(peers: readonly AnyPeer[], membership: Membership): (peer: AnyPeer) => NetworkMatch {
   const { network, passphrase } = membership;
   const hashed = networkOf(passphrase);
   const isPublic = knownPassphrases.has(hashed);
@@ -171,24 +171,24 @@ export interface NetworkPeers {
 /** Finds Core's possible peers. */
 export function peersOfNetwork(peers: readonly AnyPeer[], membership: Membership): NetworkPeers {
   const { self, loopbackPeers } = membership;
-  const judge = judgeOf(peers, membership);
+  const match = matcherOf(peers, membership);
   const own = peers.filter((peer) => isOwnEntry(peer, self));
   const ownAddresses = new Set([`${self.ip}:${self.peerPort}`, ...own.map((peer) => peer.peerString)]);
   const [candidates, special, usurping]: [AnyPeer[], AnyPeer[], AnyPeer[]] = [[], [], []];
   let otherNetworks = 0;
   for (const peer of peers) {
-    const isStranger = judge(peer) === "stranger";
-    if (isStranger) otherNetworks += 1;
+    const isForeign = match(peer) === "stranger";
+    if (isForeign) otherNetworks += 1;
     if (ownAddresses.has(peer.peerString)) {
       if (!own.includes(peer)) usurping.push(peer);
-    } else if (!isStranger) {
+    } else if (!isForeign) {
       const isSpecial = peer.ip !== undefined && addressFault(peer.ip, loopbackPeers) !== undefined;
       (isSpecial ? special : candidates).push(peer);
     }
   }
   const entriesAt = Map.groupBy(candidates, ({ peerString }) => peerString);
   const uncertain = new Map<string, AnyPeer>();
-  const isUncertain = (peer: AnyPeer): boolean => judge(peer) === "uncertain";
+  const isUncertain = (peer: AnyPeer): boolean => match(peer) === "uncertain";
   for (const peer of candidates)
     if (isUncertain(peer) && entriesAt.get(peer.peerString)?.every(isUncertain) === true)
       uncertain.set(peer.peerString, peer);

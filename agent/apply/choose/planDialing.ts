@@ -66,7 +66,11 @@ function successor(self: number, ownKey: string, candidates: readonly Candidate[
  * The static peers that this validator has to dial: it is the first on the ring after their hashes. All others draw
  * them by chance only, and nobody at all might.
  */
-function entrusted(self: number, ownKey: string, candidates: readonly Candidate[]): readonly Candidate[] {
+function assignedStatics(
+  self: number,
+  ownKey: string,
+  candidates: readonly Candidate[],
+): readonly Candidate[] {
   return candidates.filter(({ hash, peer }) => {
     if (peer.nodeType !== "External") return false;
     const own = (self - hash) >>> 0;
@@ -136,7 +140,7 @@ function draw({ candidates, count, mostOf, rankOf }: Draw): readonly Candidate[]
  *
  * There is no guarantee if other peers already use Core's slots, such as those in its configuration or peer table:
  * Core refuses the newcomer after its handshake (Peer::recvAuth, v27.1.0), unless its key is in PREFERRED_PEER_KEYS; see
- * needContacts. It accepts 64 by default (MAX_ADDITIONAL_PEER_CONNECTIONS).
+ * omitUnneeded. It accepts 64 by default (MAX_ADDITIONAL_PEER_CONNECTIONS).
  */
 export function planDialing(input: DialingInput): readonly AnyPeer[] {
   const { self, maxDialed } = input;
@@ -148,7 +152,7 @@ export function planDialing(input: DialingInput): readonly AnyPeer[] {
   const next = successor(ownHash, keyOf(self), candidates);
   const neighbors = candidates.filter((each) => each !== next && tenantOf(each.peer) === self.namespace);
   const near = successor(ownHash, keyOf(self), neighbors);
-  const statics = entrusted(ownHash, keyOf(self), candidates).slice(0, Math.max(0, limit - 2));
+  const statics = assignedStatics(ownHash, keyOf(self), candidates).slice(0, Math.max(0, limit - 2));
   const chosen = [next, near, ...statics].filter((candidate) => candidate !== undefined).slice(0, limit);
   const drawn = draw({
     candidates: candidates.filter((candidate) => !chosen.includes(candidate)),

@@ -31,7 +31,7 @@ const reloadRetry = { initial: 30_000, maximum: 600_000 };
  * Milliseconds for which a connection must hold before the peer's backoff is reset. Core drops a peer that
  * authenticates but then stays silent after 60 s (PEER_SEND_MODE_IDLE_TIMEOUT in src/overlay/Peer.h, v27.1.0).
  */
-const forgiveAfter = 70_000;
+const resetAfter = 70_000;
 const untried: ReloadRecord = {
   state: "untried",
   mounted: undefined,
@@ -119,7 +119,7 @@ export class CoreAttempts {
   prune(planned: ReadonlySet<string>, authenticated: ReadonlySet<string>, now: number): void {
     for (const [peerString, dial] of this.#dials) {
       const connectedSince = authenticated.has(peerString) ? (dial.connectedSince ?? now) : undefined;
-      const held = connectedSince !== undefined && now - connectedSince >= forgiveAfter;
+      const held = connectedSince !== undefined && now - connectedSince >= resetAfter;
       if (!planned.has(peerString) || held) this.#dials.delete(peerString);
       else if (connectedSince !== dial.connectedSince)
         this.#dials.set(peerString, { ...dial, connectedSince });

@@ -1,9 +1,9 @@
 import type { Peer } from "../../../lib/contract/Peer.ts";
 import type { CorePeer } from "../../core/CoreApi.ts";
-import type { Contact } from "../identify/PeerTargets.ts";
+import type { PeerTarget } from "../identify/PeerTargets.ts";
 
 /** An address for Core to dial, and who lists it. */
-export interface DialTarget extends Pick<Peer, "ip" | "port" | "peerString"> {
+export interface DialAddress extends Pick<Peer, "ip" | "port" | "peerString"> {
   readonly tenants: readonly string[];
   /** It follows a failed dial to the advertised address, and has no backoff of its own. */
   readonly isFallback?: boolean;
@@ -38,12 +38,12 @@ export class TenantDials {
     return this.#former;
   }
 
-  dialed(peer: DialTarget, now: number): void {
+  dialed(peer: DialAddress, now: number): void {
     this.#dials.set(peer.peerString, { tenants: peer.tenants, at: now });
   }
 
   /** Compares the dials with the planned peers and Core's connections. */
-  see(planned: readonly Contact[], connections: readonly CorePeer[], now: number): void {
+  see(planned: readonly PeerTarget[], connections: readonly CorePeer[], now: number): void {
     const present = new Set(
       planned.flatMap(({ addresses, connection }) => [...addresses, connection?.address ?? ""]),
     );

@@ -8,7 +8,7 @@ import type { PeerProbe } from "../../core/PeerProbe.ts";
 import { Lookups } from "./Lookups.ts";
 
 /** A possible peer of Core, and its connection. */
-export interface Contact {
+export interface PeerTarget {
   readonly peer: AnyPeer;
   /** Who lists its address (tenantOf). */
   readonly tenants: readonly string[];
@@ -32,7 +32,7 @@ export interface Contact {
   readonly problem: string | undefined;
 }
 
-interface ContactOptions {
+interface PeerTargetsOptions {
   readonly probe: PeerProbe;
   readonly clock: Clock;
   readonly random: Random;
@@ -41,7 +41,7 @@ interface ContactOptions {
   readonly onChange: () => void;
 }
 
-interface ContactQuery {
+interface TargetQuery {
   /** Possible peers of Core, one per peerString. */
   readonly others: readonly AnyPeer[];
   /** The entries for each of them, by peerString. */
@@ -100,15 +100,15 @@ function pick(keys: readonly string[], index: ReadonlyMap<string, CorePeer>): Co
  *   connection with the same node, so it can never be dialed. If a planned peer can't be reached, the agent therefore
  *   asks its address for the node id, and looks for that among Core's connections.
  */
-export class PeerContacts {
-  readonly #options: ContactOptions;
+export class PeerTargets {
+  readonly #options: PeerTargetsOptions;
   readonly #names: Lookups<readonly string[]>;
   readonly #ids: Lookups<string>;
   /** Core's own: as others see it, and as its agent reaches it. */
   readonly #own: { readonly address: string; readonly peerPort: string };
   #passphrase = "";
 
-  constructor(options: ContactOptions) {
+  constructor(options: PeerTargetsOptions) {
     const { probe, settings } = options;
     this.#options = options;
     this.#own = {
@@ -137,8 +137,8 @@ export class PeerContacts {
     return this.#ids.get(this.#own.peerPort).value;
   }
 
-  /** The contacts of peers that are planned or may be connected. In a large network, these are few. */
-  find(query: ContactQuery): readonly Contact[] {
+  /** The targets of peers that are planned or may be connected. In a large network, these are few. */
+  find(query: TargetQuery): readonly PeerTarget[] {
     const { connections, others, passphrase, planned, podAddresses } = query;
     this.#passphrase = passphrase;
     const byAddress = indexBy(connections, ({ address }) => address);
@@ -148,7 +148,7 @@ export class PeerContacts {
       byAddress.has(peer.peerString) ||
       podAddresses.has(peer.peerString) ||
       isNamed(peer);
-    const contacts = others.filter(isInvolved).map((peer): Contact => {
+    const targets = others.filter(isInvolved).map((peer): PeerTarget => {
       const addresses = this.#addressesOf(peer, podAddresses);
       // Usually every peer is found by its address, and nobody is asked.
       const answers = this.#ids.isEmpty
@@ -176,21 +176,21 @@ export class PeerContacts {
         problem,
       };
     });
-    this.#follow(contacts, byAddress, query.isUnreached);
-    return contacts;
+    this.#follow(targets, byAddress, query.isUnreached);
+    return targets;
   }
 
   /** Looks up what the plan needs, and no more: others can put any number of names into the list. */
   #follow(
-    contacts: readonly Contact[],
+    targets: readonly PeerTarget[],
     byAddress: ReadonlyMap<string, CorePeer>,
     isUnreached: (address: string) => boolean,
   ): void {
-    const planned = contacts.filter((contact) => contact.planned);
+    const planned = targets.filter((target) => target.planned);
     this.#names.want(
-      contacts
+      targets
         // The addresses of static peers are always needed, so that none is dropped.
-        .filter((contact) => contact.planned || contact.peer.nodeType === "External")
+        .filter((target) => target.planned || target.peer.nodeType === "External")
         .map(({ peer }) => peer)
         .filter(isNamed)
         .map(({ host }) => host),

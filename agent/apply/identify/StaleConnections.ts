@@ -5,7 +5,7 @@ import type { AgentSettings } from "../../agentSettings.ts";
 import type { CorePeer } from "../../core/CoreApi.ts";
 import type { PeerProbe } from "../../core/PeerProbe.ts";
 import { Lookups } from "./Lookups.ts";
-import type { Contact } from "./PeerTargets.ts";
+import type { PeerTarget } from "./PeerTargets.ts";
 
 /** A connection of Core with a pod that its validator has left. */
 export interface StaleConnection {
@@ -141,10 +141,10 @@ export class StaleConnections {
    * Notes whom Core's connections are with. Anyone can advertise any address and claim any node id, so outside the
    * agent's namespace only a connection at the pod's own address counts: that address can be asked if it is alive.
    */
-  remember(contacts: readonly Contact[], listing: Pick<Listing, "podAddresses">): void {
+  remember(targets: readonly PeerTarget[], listing: Pick<Listing, "podAddresses">): void {
     const { clock, settings } = this.#options;
     const unconnected: AnyPeer[] = [];
-    for (const { connection, peer, planned } of contacts) {
+    for (const { connection, peer, planned } of targets) {
       if (peer.nodeType === "External" || isNamed(peer)) continue;
       const isOwn = tenantOf(peer) === settings.pod.namespace;
       if (connection?.authenticated !== true) {

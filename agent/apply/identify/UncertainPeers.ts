@@ -1,7 +1,7 @@
 import type { AnyPeer } from "../../../lib/contract/Peer.ts";
 import type { CorePeer } from "../../core/CoreApi.ts";
 import type { NetworkProbes, NetworkQuestion } from "../../core/NetworkProbes.ts";
-import type { Contact } from "./PeerTargets.ts";
+import type { PeerTarget } from "./PeerTargets.ts";
 
 /** Why an uncertain peer is left out of the plan, by peerString. */
 export type Exclusions = ReadonlyMap<string, "elsewhere" | "slow" | "silent">;
@@ -9,7 +9,7 @@ export type Exclusions = ReadonlyMap<string, "elsewhere" | "slow" | "silent">;
 interface UncertainQuery {
   /** The entries that don't say whether they are on Core's network, by peerString. */
   readonly uncertain: ReadonlyMap<string, AnyPeer>;
-  readonly contacts: readonly Contact[];
+  readonly targets: readonly PeerTarget[];
   /** The pods' own addresses by peerString, where others are advertised. */
   readonly podAddresses: ReadonlyMap<string, string>;
   readonly connections: readonly CorePeer[];
@@ -62,26 +62,26 @@ export class UncertainPeers {
   }
 
   /** True while a planned peer has yet to answer, or no peer is planned and a slow one may still turn out to be one. */
-  isAsking(contacts: readonly Contact[]): boolean {
-    if (contacts.some(({ isAwaited = false }) => isAwaited)) return true;
-    return !contacts.some(({ planned }) => planned) && [...this.#excluded.values()].includes("slow");
+  isAsking(targets: readonly PeerTarget[]): boolean {
+    if (targets.some(({ isAwaited = false }) => isAwaited)) return true;
+    return !targets.some(({ planned }) => planned) && [...this.#excluded.values()].includes("slow");
   }
 
-  /** Asks what the plan needs to know. Returns the contacts, of which only proven members stay planned. */
-  admit(query: UncertainQuery): readonly Contact[] {
-    const { contacts, uncertain } = query;
-    if (uncertain.size + this.#asked.size === 0) return contacts;
+  /** Asks what the plan needs to know. Returns the targets, of which only proven members stay planned. */
+  admit(query: UncertainQuery): readonly PeerTarget[] {
+    const { targets, uncertain } = query;
+    if (uncertain.size + this.#asked.size === 0) return targets;
     this.#follow(query);
-    return contacts.map((contact) => {
-      const asked = this.#asked.get(contact.peer.peerString);
-      const isOpen = contact.planned && asked !== undefined && this.#probes.get(asked.key)?.is !== "on";
-      return isOpen ? { ...contact, planned: false, isAwaited: true } : contact;
+    return targets.map((target) => {
+      const asked = this.#asked.get(target.peer.peerString);
+      const isOpen = target.planned && asked !== undefined && this.#probes.get(asked.key)?.is !== "on";
+      return isOpen ? { ...target, planned: false, isAwaited: true } : target;
     });
   }
 
-  #follow({ connections, contacts, isUnreached, passphrase, podAddresses, uncertain }: UncertainQuery): void {
+  #follow({ connections, targets, isUnreached, passphrase, podAddresses, uncertain }: UncertainQuery): void {
     const planned = new Map(
-      contacts.filter((each) => each.planned).map((each) => [each.peer.peerString, each]),
+      targets.filter((each) => each.planned).map((each) => [each.peer.peerString, each]),
     );
     const connected = new Set(
       connections.flatMap(({ address, authenticated }) => (authenticated ? address : [])),
@@ -94,16 +94,16 @@ export class UncertainPeers {
       if (!peer) continue;
       const address = podAddresses.get(peerString) ?? peerString;
       const key = `${peer.namespace}/${peer.name} ${address} ${passphrase}`;
-      const contact = planned.get(peerString);
+      const target = planned.get(peerString);
       // Core completes a handshake only within its network.
-      const isProven = connected.has(address) || contact?.connection?.authenticated === true;
+      const isProven = connected.has(address) || target?.connection?.authenticated === true;
       const isMember = this.#probes.get(key)?.is === "on";
-      const isInDoubt = contact?.addresses.some(isUnreached) === true;
+      const needsRecheck = target?.addresses.some(isUnreached) === true;
       asked.set(peerString, { peer, key });
       questions.set(key, {
         address,
         passphrases: [passphrase],
-        isSettled: isProven || (isMember && !isInDoubt),
+        isSettled: isProven || (isMember && !needsRecheck),
       });
       if (isProven) proven.push(key);
     }

@@ -1,7 +1,7 @@
 import type { PeerStatus } from "../../../lib/contract/status/AgentStatus.ts";
 import type { DialRecord, ReloadRecord } from "../history/CoreAttempts.ts";
 import type { Health } from "../observe/decideHealth.ts";
-import type { DialTarget, FormerDial } from "../history/TenantDials.ts";
+import type { DialAddress, FormerDial } from "../history/TenantDials.ts";
 
 export interface StepInput {
   readonly setting: "auto" | "http" | "connect" | "off";
@@ -9,7 +9,7 @@ export interface StepInput {
   /** Number of planned peers. */
   readonly planned: number;
   /** One address of each planned peer without a connection or a pending handshake. */
-  readonly missing: readonly DialTarget[];
+  readonly missing: readonly DialAddress[];
   /** The mounted addresses on Core's network, joined into one text; undefined without a list. */
   readonly mounted: string | undefined;
   readonly attempts: { readonly reload: ReloadRecord; dial(peerString: string): DialRecord | undefined };
@@ -21,14 +21,14 @@ export interface StepInput {
 /** One step to take on Core, or none. `dueIn` is the milliseconds until a step may be due, or Infinity. */
 export type Step =
   | { readonly do: "reload"; readonly mounted: string }
-  | { readonly do: "dial"; readonly peer: DialTarget }
+  | { readonly do: "dial"; readonly peer: DialAddress }
   | { readonly do: "nothing"; readonly dueIn: number };
 
 /** Maximum backoff in milliseconds while Core is not healthy and lacks half of its planned peers. */
 const eagerRetry = 5_000;
 
 /** Milliseconds until the peer may be dialed; 0 or less if it may be dialed now. */
-function waitOf(peer: DialTarget, { verdict, planned, missing, attempts, now }: StepInput): number {
+function waitOf(peer: DialAddress, { verdict, planned, missing, attempts, now }: StepInput): number {
   const record = attempts.dial(peer.peerString);
   if (!record || peer.isFallback) return 0;
   const isInNeed = verdict === "able" && 2 * missing.length >= planned;
@@ -39,7 +39,7 @@ function waitOf(peer: DialTarget, { verdict, planned, missing, attempts, now }: 
  * When the address was last dialed. If it never was, the last dial to a former address of its tenant counts, so that
  * nobody gets ahead of others by changing addresses. Of several tenants, the one that waits longest counts.
  */
-function lastDialOf({ peerString, tenants }: DialTarget, { attempts, former }: StepInput): number {
+function lastDialOf({ peerString, tenants }: DialAddress, { attempts, former }: StepInput): number {
   const ofTenant = (tenant: string): number =>
     Math.max(-Infinity, ...former.filter((dial) => dial.tenants.includes(tenant)).map(({ at }) => at));
   return attempts.dial(peerString)?.lastAt ?? Math.min(...tenants.map(ofTenant));
@@ -85,7 +85,7 @@ export function decideStep(input: StepInput): Step {
   return { do: "nothing", dueIn: Math.min(dial.dueIn, reload.dueIn) };
 }
 
-export interface NextLookInput {
+export interface DelayInput {
   readonly step: Step;
   /** Why Core is not touched or not healthy; undefined if it is healthy. */
   readonly waitingFor: string | undefined;
@@ -114,7 +114,7 @@ const startingReasons: ReadonlySet<string> = new Set(["unreachable", "booting"])
 /** Milliseconds of checks with the same reason before they slow down. Most Cores recover sooner. */
 const patience = 60_000;
 
-function waitDelay(waitingFor: string, { isCrowded = false, streak }: NextLookInput): number {
+function waitDelay(waitingFor: string, { isCrowded = false, streak }: DelayInput): number {
   if (waitingFor === "proving") return proving;
   if (startingReasons.has(waitingFor)) return starting;
   // Out of sync, Core drops a random outbound peer each minute (OverlayManagerImpl::tick, v27.1.0).
@@ -139,7 +139,7 @@ function settleDelay(sinceAction: number): number {
  * should be complete. Every second while Core starts. While it is not healthy, every 5 s; after a minute, checks slow
  * down to one every 30 s, unless other peers compete for its slots. Otherwise, after 30 s or when a retry is due.
  */
-export function planNextLook(input: NextLookInput): number {
+export function decideDelay(input: DelayInput): number {
   const { step, waitingFor, peers, sinceAction } = input;
   if (step.do !== "nothing") return pace;
   const settling = peers.some(({ planned, state }) => planned && (state === "asked" || state === "pending"));

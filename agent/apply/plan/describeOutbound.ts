@@ -1,6 +1,6 @@
 import type { CorePeer } from "../../core/CoreApi.ts";
 import type { ChosenPeers } from "../choose/choosePeers.ts";
-import type { Contact } from "../identify/PeerTargets.ts";
+import type { PeerTarget } from "../identify/PeerTargets.ts";
 import type { OutboundPeer } from "./decideDrop.ts";
 
 export function isOutbound({ authenticated, direction }: CorePeer): boolean {
@@ -19,16 +19,16 @@ function hostOf(address: string): string {
 export function describeOutbound(
   connections: readonly CorePeer[],
   { peers, podAddresses }: Pick<ChosenPeers, "peers" | "podAddresses">,
-  contacts: readonly Contact[],
+  targets: readonly PeerTarget[],
   isPreferred: (id: string) => boolean,
 ): readonly OutboundPeer[] {
   const addresses = [
     ...peers.map(({ peerString }) => peerString),
     ...(podAddresses?.values() ?? []),
-    ...contacts.flatMap((contact) => contact.addresses),
+    ...targets.flatMap((target) => target.addresses),
   ];
   const hosts = new Set(addresses.map(hostOf));
-  const ids = new Set(contacts.map(({ connection }) => connection?.id));
+  const ids = new Set(targets.map(({ connection }) => connection?.id));
   return connections.filter(isOutbound).map(({ address, ageSeconds = 0, id }) => ({
     id,
     address,

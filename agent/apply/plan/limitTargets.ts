@@ -1,20 +1,20 @@
 import type { FormerDial } from "../history/TenantDials.ts";
-import type { Contact } from "../identify/PeerTargets.ts";
+import type { PeerTarget } from "../identify/PeerTargets.ts";
 
 /**
- * The contacts, of which only those stay planned that Core needs. Others of the list may have taken its outbound slots,
+ * The targets, of which only those stay planned that Core needs. Others of the list may have taken its outbound slots,
  * as after a rolling restart: Core then refuses the rest of the plan after each handshake
  * (PeersList::acceptAuthenticatedPeer in src/overlay/OverlayManagerImpl.cpp, v27.1.0). That does no harm if Core is
  * healthy and dials as many of the list as planned. A peer that does not answer stays planned, so that it is reported.
  */
-export function needContacts(contacts: readonly Contact[]): readonly Contact[] {
-  const planned = contacts.filter((contact) => contact.planned && !contact.isSelf);
-  const dialed = contacts.filter(
+export function omitUnneeded(targets: readonly PeerTarget[]): readonly PeerTarget[] {
+  const planned = targets.filter((target) => target.planned && !target.isSelf);
+  const dialed = targets.filter(
     ({ connection }) => connection?.authenticated === true && connection.direction === "outbound",
   );
-  if (dialed.length < planned.length) return contacts;
-  return contacts.map((contact) =>
-    contact.answers && !contact.connection && !contact.isSelf ? { ...contact, planned: false } : contact,
+  if (dialed.length < planned.length) return targets;
+  return targets.map((target) =>
+    target.answers && !target.connection && !target.isSelf ? { ...target, planned: false } : target,
   );
 }
 
@@ -26,7 +26,7 @@ interface SlotLimits {
 }
 
 /**
- * The contacts, without plans for tenants that already have all the slots that the plan gives them. Core keeps its
+ * The targets, without plans for tenants that already have all the slots that the plan gives them. Core keeps its
  * connections with addresses that a tenant has left, so a tenant that keeps changing them would take every slot. The
  * agent's own namespace has no limit, as in planDialing.
  *
@@ -34,21 +34,21 @@ interface SlotLimits {
  * while one of its tenants has a free slot.
  */
 export function limitTenants(
-  contacts: readonly Contact[],
+  targets: readonly PeerTarget[],
   former: readonly FormerDial[],
   { spare, namespace }: SlotLimits,
-): readonly Contact[] {
-  const missing = contacts.filter(({ connection, isSelf, planned }) => planned && !isSelf && !connection);
+): readonly PeerTarget[] {
+  const missing = targets.filter(({ connection, isSelf, planned }) => planned && !isSelf && !connection);
   const held = former.flatMap((dial) => (dial.isConnected ? dial.tenants : []));
   const isFull = (tenant: string): boolean => {
     const lacking = missing.filter(({ tenants }) => tenants.every((other) => other === tenant)).length;
     return tenant !== namespace && held.filter((other) => other === tenant).length >= lacking + spare;
   };
   const full = new Set([...new Set(held)].filter(isFull));
-  if (full.size === 0) return contacts;
-  return contacts.map((contact) =>
-    !contact.connection && contact.tenants.every((tenant) => full.has(tenant))
-      ? { ...contact, planned: false }
-      : contact,
+  if (full.size === 0) return targets;
+  return targets.map((target) =>
+    !target.connection && target.tenants.every((tenant) => full.has(tenant))
+      ? { ...target, planned: false }
+      : target,
   );
 }

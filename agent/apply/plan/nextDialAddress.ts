@@ -1,9 +1,9 @@
-import type { Contact } from "../identify/PeerTargets.ts";
+import type { PeerTarget } from "../identify/PeerTargets.ts";
 import type { CoreAttempts } from "../history/CoreAttempts.ts";
 import type { StaleConnection } from "../identify/StaleConnections.ts";
-import type { DialTarget } from "../history/TenantDials.ts";
+import type { DialAddress } from "../history/TenantDials.ts";
 
-export function dialTargetOf(address: string, { tenants }: Pick<Contact, "tenants">): DialTarget {
+export function dialAddressOf(address: string, { tenants }: Pick<PeerTarget, "tenants">): DialAddress {
   const [ip = "", port = ""] = address.split(":");
   return { ip, port: Number(port), peerString: address, tenants };
 }
@@ -13,21 +13,21 @@ export function dialTargetOf(address: string, { tenants }: Pick<Contact, "tenant
  * answered the agent: otherwise, chance would decide which of them reaches a Core that has just started.
  * Core logs an error if it is asked for an address that it holds a connection to, even a stale one.
  */
-export function nextDialTarget(
-  contact: Contact,
+export function nextDialAddress(
+  target: PeerTarget,
   attempts: Pick<CoreAttempts, "dial" | "next">,
   stale: readonly StaleConnection[],
-): DialTarget | undefined {
-  const addresses = contact.addresses.filter(
+): DialAddress | undefined {
+  const addresses = target.addresses.filter(
     (each) => !stale.some(({ connection }) => connection.address === each),
   );
   const [advertised, pod] = addresses;
   if (advertised === undefined) return undefined;
-  if (!contact.hasFallback || pod === undefined)
-    return dialTargetOf(attempts.next(addresses) ?? advertised, contact);
+  if (!target.hasFallback || pod === undefined)
+    return dialAddressOf(attempts.next(addresses) ?? advertised, target);
   const lastAt = (address: string): number => attempts.dial(address)?.lastAt ?? -Infinity;
-  const { answer } = contact;
+  const { answer } = target;
   return answer?.address === pod && lastAt(advertised) >= answer.since && lastAt(advertised) > lastAt(pod)
-    ? { ...dialTargetOf(pod, contact), isFallback: true }
-    : dialTargetOf(advertised, contact);
+    ? { ...dialAddressOf(pod, target), isFallback: true }
+    : dialAddressOf(advertised, target);
 }

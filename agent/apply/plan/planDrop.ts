@@ -8,10 +8,10 @@ import {
 import type { AgentSettings } from "../../agentSettings.ts";
 import type { CorePeer } from "../../core/CoreApi.ts";
 import type { ChosenPeers } from "../choose/choosePeers.ts";
-import type { Contact } from "../identify/PeerTargets.ts";
+import type { PeerTarget } from "../identify/PeerTargets.ts";
 import type { CoreActions, CoreActionsOptions } from "../act/takeStep.ts";
 import type { Step } from "./decideStep.ts";
-import { dialTargetOf, nextDialTarget } from "./nextDialAddress.ts";
+import { dialAddressOf, nextDialAddress } from "./nextDialAddress.ts";
 import { decideDrop, type DropDecision, evidenceLifetime } from "./decideDrop.ts";
 import { describeRefusal, makeRefusal, withRefusal } from "../report/describeRefusal.ts";
 import { type BackoffNotice, DropBackoff } from "../history/DropBackoff.ts";
@@ -26,7 +26,7 @@ interface PeerDropsOptions extends CoreActionsOptions {
 /** What one check found. */
 export interface DropFindings {
   readonly chosen: ChosenPeers;
-  readonly contacts: readonly Contact[];
+  readonly targets: readonly PeerTarget[];
   readonly connections: readonly CorePeer[];
   readonly stale: readonly StaleConnection[];
   /** Core's own, if known. */
@@ -39,7 +39,7 @@ interface DueDrop {
   readonly decision: DropDecision & { readonly drop: object };
   readonly peer: AnyPeer;
   /** The one to dial into the free slot. */
-  readonly contact?: Contact;
+  readonly target?: PeerTarget;
 }
 
 /** Milliseconds after Core's start in which others may still hold a dead connection with its former pod. */
@@ -51,12 +51,12 @@ const deadPause = { own: 30_000, foreign: 1_800_000 };
 /** Milliseconds between checks: while a drop is near or has no result, and while a connection may end at any time. */
 const pace = { near: 500, following: 2_000 };
 
-function isRefused({ answer, connection, isSelf, planned }: Contact): boolean {
+function isRefused({ answer, connection, isSelf, planned }: PeerTarget): boolean {
   return planned && !isSelf && answer !== undefined && connection?.authenticated !== true;
 }
 
 /** A planned peer that the agent has yet to ask who it is. */
-function awaitsAnswer({ addresses, answer, connection, planned, problem }: Contact): boolean {
+function awaitsAnswer({ addresses, answer, connection, planned, problem }: PeerTarget): boolean {
   return planned && addresses.length > 0 && !connection && !answer && problem === undefined;
 }
 
@@ -96,13 +96,13 @@ export class PeerDrops {
 
   /** Takes at most one step: a drop if one is due, otherwise the regular step, otherwise a dial that explains a refusal. */
   async act(findings: DropFindings, regular: Step, signal: AbortSignal): Promise<Step> {
-    const refused = findings.contacts.filter(isRefused);
+    const refused = findings.targets.filter(isRefused);
     await this.#observe(findings, refused, signal);
     this.#explained = new Map();
     this.#stale = findings.stale;
     const due = [
       ...findings.stale.map((stale) => this.#assessStale(stale)),
-      ...refused.map((contact) => this.#assessRefused(contact, findings)),
+      ...refused.map((target) => this.#assessRefused(target, findings)),
     ].find((each) => each !== undefined);
     this.#logRefusals();
     if (due) return this.#drop(due, findings, signal);
@@ -131,7 +131,7 @@ export class PeerDrops {
     return peer.cluster === undefined && tenantOf(peer) === this.#options.settings.pod.namespace;
   }
 
-  async #observe(findings: DropFindings, refused: readonly Contact[], signal: AbortSignal): Promise<void> {
+  async #observe(findings: DropFindings, refused: readonly PeerTarget[], signal: AbortSignal): Promise<void> {
     const { clock, core } = this.#options;
     const outbound = findings.connections.filter(isOutbound).map(({ id }) => id);
     this.#refusals.observe(outbound.length, new Set(refused.map(({ peer }) => peer.peerString)));
@@ -142,7 +142,7 @@ export class PeerDrops {
     for (const { peer } of ended) this.#refusals.ended(peer.peerString, after, clock.monotonic());
     const evidenceOf = (validator: string) => {
       const { answer, connection, peer } =
-        findings.contacts.find((each) => validatorKey(each.peer) === validator) ?? {};
+        findings.targets.find((each) => validatorKey(each.peer) === validator) ?? {};
       return {
         address: answer?.address,
         connectedId: connection?.authenticated ? connection.id : undefined,
@@ -166,17 +166,17 @@ export class PeerDrops {
   }
 
   /** The two dials that explain a refusal don't wait for the backoff. */
-  #nextMeasurement(refused: readonly Contact[]): Step | undefined {
+  #nextMeasurement(refused: readonly PeerTarget[]): Step | undefined {
     const { clock, settings } = this.#options;
     if (settings.reload === "off" || clock.monotonic() < this.#countAt) return undefined;
-    const contact = refused.find(
+    const target = refused.find(
       ({ answer, connection, peer: { peerString } }) =>
         !connection &&
         !this.#stale.some((stale) => stale.connection.address === answer?.address) &&
         !this.#isStale(peerString) &&
         (this.#refusals.get(peerString)?.count ?? 0) < 2,
     );
-    const peer = contact && nextDialTarget(contact, this.#actions.attempts, this.#stale);
+    const peer = target && nextDialAddress(target, this.#actions.attempts, this.#stale);
     return peer && { do: "dial", peer };
   }
 
@@ -197,8 +197,8 @@ export class PeerDrops {
     return undefined;
   }
 
-  #assessRefused(contact: Contact, findings: DropFindings): DueDrop | undefined {
-    const { peer } = contact;
+  #assessRefused(target: PeerTarget, findings: DropFindings): DueDrop | undefined {
+    const { peer } = target;
     if (this.#isStale(peer.peerString)) return undefined;
     const now = this.#options.clock.monotonic();
     const refusal = this.#refusals.get(peer.peerString);
@@ -209,8 +209,8 @@ export class PeerDrops {
     if (refusal?.confirmed === undefined) return now < this.#countAt ? explain("unknown") : undefined;
     if (refusal.confirmed === "remote") return explain(this.#remoteReason(findings));
     if (refusal.confirmed === "preferred-only") return explain("preferred-only");
-    const decision = this.#decideRoom(contact, refusal, until - now, findings);
-    return decision.drop ? { decision, peer, contact } : explain("slots-full", decision.reason, until - now);
+    const decision = this.#decideRoom(target, refusal, until - now, findings);
+    return decision.drop ? { decision, peer, target } : explain("slots-full", decision.reason, until - now);
   }
 
   /** Only the wording depends on the wall clock. */
@@ -220,54 +220,54 @@ export class PeerDrops {
       : "remote-refuses";
   }
 
-  #decideRoom(contact: Contact, refusal: Refusal, backoff: number, findings: DropFindings): DropDecision {
-    const { chosen, connections, contacts, nodeId } = findings;
+  #decideRoom(target: PeerTarget, refusal: Refusal, backoff: number, findings: DropFindings): DropDecision {
+    const { chosen, connections, targets, nodeId } = findings;
     const now = this.#options.clock.monotonic();
     // A sibling that Core reaches through a Service is known by its node id only.
-    const isUnidentified = (other: Contact): boolean =>
+    const isUnidentified = (other: PeerTarget): boolean =>
       awaitsAnswer(other) && this.#isOwn(other.peer) && !this.#isStale(other.peer.peerString);
-    const isDialing = contact.connection !== undefined || refusal.cause !== "slots-full";
+    const isDialing = target.connection !== undefined || refusal.cause !== "slots-full";
     return decideDrop({
       cause: "slots-full",
       setting: this.#setting,
       backoff,
-      id: contact.answer?.id ?? "",
+      id: target.answer?.id ?? "",
       ownId: nodeId,
-      isOwnNamespace: this.#isOwn(contact.peer),
+      isOwnNamespace: this.#isOwn(target.peer),
       quorumSet: this.#quorumSet,
       slots: refusal.outbound,
-      outbound: describeOutbound(connections, chosen, contacts, (id) => this.#backoff.isPreferred(id)),
+      outbound: describeOutbound(connections, chosen, targets, (id) => this.#backoff.isPreferred(id)),
       sinceFirst: now - refusal.firstAt,
       sinceLast: now - refusal.lastAt,
-      isUnsettled: isDialing || this.#backoff.isWaiting || contacts.some(isUnidentified),
+      isUnsettled: isDialing || this.#backoff.isWaiting || targets.some(isUnidentified),
     });
   }
 
   async #drop(
-    { contact, decision, peer }: DueDrop,
+    { target, decision, peer }: DueDrop,
     findings: DropFindings,
     signal: AbortSignal,
   ): Promise<Step> {
     const { clock } = this.#options;
     const { drop, reason } = decision;
     const validator = validatorKey(peer);
-    const before = contact && (await this.#sample(findings, signal));
+    const before = target && (await this.#sample(findings, signal));
     const isDropped = await this.#ask(drop, reason, validator, signal);
     const now = clock.monotonic();
-    if (!contact?.answer) {
+    if (!target?.answer) {
       for (const [id, until] of this.#deadUntil) if (until <= now) this.#deadUntil.delete(id);
       this.#deadUntil.set(drop.id, now + (this.#isOwn(peer) ? deadPause.own : deadPause.foreign));
     } else if (isDropped) {
       this.#backoff.dropped({
         validator,
-        id: contact.answer.id,
-        address: contact.answer.address,
+        id: target.answer.id,
+        address: target.answer.address,
         droppedId: drop.id,
         at: now,
       });
       if (before) this.#refusals.dialed(peer.peerString, { ...before, outbound: before.outbound - 1 });
       // At once: within 3 s, Core gives the slot to another peer (OverlayManagerImpl::tick).
-      const dial: Step = { do: "dial", peer: dialTargetOf(contact.answer.address, contact) };
+      const dial: Step = { do: "dial", peer: dialAddressOf(target.answer.address, target) };
       await this.#actions.take(dial, signal);
       return dial;
     } else this.#backoff.failed(validator, now);

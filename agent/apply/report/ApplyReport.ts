@@ -41,7 +41,7 @@ export interface ApplyMetrics {
   dropped(reason: DropReason): void;
   /** Milliseconds from a change of peers until Core was fully connected. */
   confirmed(milliseconds: number): void;
-  looked(gauges: ApplyGauges): void;
+  reconciled(gauges: ApplyGauges): void;
 }
 
 interface Look {

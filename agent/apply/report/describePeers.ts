@@ -2,7 +2,7 @@ import type { PeerStatus } from "../../../lib/contract/status/AgentStatus.ts";
 import type { AnyPeer } from "../../../lib/contract/Peer.ts";
 import type { PeerState } from "../../../lib/contract/status/statusCodes.ts";
 import type { DialRecord } from "../history/CoreAttempts.ts";
-import type { Contact } from "../identify/PeerTargets.ts";
+import type { PeerTarget } from "../identify/PeerTargets.ts";
 
 /** The attempts to connect to a peer. */
 type Attempts = Pick<DialRecord, "attempts" | "lastAt">;
@@ -11,32 +11,32 @@ type Attempts = Pick<DialRecord, "attempts" | "lastAt">;
 const patience = 10_000;
 
 /** True if these attempts should have led to a connection by now. */
-export function areInVain({ attempts, lastAt }: Attempts, now: number): boolean {
+export function haveFailed({ attempts, lastAt }: Attempts, now: number): boolean {
   return attempts > 1 || now - lastAt >= patience;
 }
 
-function stateOf(contact: Contact, attempts: Attempts | undefined, now: number): PeerState {
-  const { addresses, connection, isSelf, planned, problem } = contact;
+function stateOf(target: PeerTarget, attempts: Attempts | undefined, now: number): PeerState {
+  const { addresses, connection, isSelf, planned, problem } = target;
   if (connection?.authenticated) return "connected";
   if (planned && isSelf) return "self";
   if (connection) return "pending";
   if (!planned) return "not-planned";
   if (addresses.length === 0 && problem !== undefined) return "unresolved";
   if (!attempts) return "missing";
-  return areInVain(attempts, now) ? "unreached" : "asked";
+  return haveFailed(attempts, now) ? "unreached" : "asked";
 }
 
-/** The state of each contact, in the given order. `attemptsAt`: those at any of these addresses. */
+/** The state of each target, in the given order. `attemptsAt`: those at any of these addresses. */
 export function describePeers(
-  contacts: readonly Contact[],
+  targets: readonly PeerTarget[],
   attemptsAt: (addresses: readonly string[]) => Attempts | undefined,
   now: number,
 ): readonly PeerStatus[] {
-  return contacts.map((contact) => {
-    const { addresses, connection, isSelf, nodeId, peer, planned, problem } = contact;
+  return targets.map((target) => {
+    const { addresses, connection, isSelf, nodeId, peer, planned, problem } = target;
     const { cluster, namespace, name, peerString } = peer;
     const attempts = attemptsAt(addresses);
-    const state = stateOf(contact, attempts, now);
+    const state = stateOf(target, attempts, now);
     const isElsewhere = connection && connection.address !== peerString;
     return {
       ...(cluster !== undefined && { cluster }),
@@ -59,7 +59,7 @@ function describeUnplanned({ cluster, namespace, name, peerString }: AnyPeer): P
   return { ...place, planned: false, state: "not-planned", attempts: 0 };
 }
 
-/** The state of each possible peer, in the order of `others`. Those without a contact are not planned. */
+/** The state of each possible peer, in the order of `others`. Those without a target are not planned. */
 export function withUnplanned(
   described: readonly PeerStatus[],
   others: readonly AnyPeer[],

@@ -12,7 +12,7 @@ import { type NoPeersReason, noPeersReasons } from "../../../lib/contract/status
 import type { AgentSettings } from "../../agentSettings.ts";
 import type { CorePeer } from "../../core/CoreApi.ts";
 import type { Peering } from "../choose/assessPeering.ts";
-import type { Contact } from "../identify/PeerTargets.ts";
+import type { PeerTarget } from "../identify/PeerTargets.ts";
 import type { StaleConnection } from "../identify/StaleConnections.ts";
 
 export interface ProblemInput {
@@ -20,7 +20,7 @@ export interface ProblemInput {
   /** Of the agent's picture; undefined while the peers come from the mounted list, which gives no reasons. */
   readonly omissions: readonly Omission[] | undefined;
   /** Undefined if Core's connections are unknown. */
-  readonly contacts: readonly Contact[] | undefined;
+  readonly targets: readonly PeerTarget[] | undefined;
   readonly connections: readonly CorePeer[];
   /** Peers of an unknown network whose Cores don't answer. */
   readonly silent: readonly { readonly peer: AnyPeer; readonly detail: string }[];
@@ -73,18 +73,18 @@ function findOmission(
 }
 
 function findNoPeers(input: ProblemInput, settings: ProblemSettings): NoPeers | undefined {
-  const { contacts, omissions = [], peering, silent } = input;
-  if (!contacts || peering.obstacle) return undefined;
-  const isPeer = ({ connection, isAwaited = false, isSelf, planned }: Contact): boolean =>
+  const { targets, omissions = [], peering, silent } = input;
+  if (!targets || peering.obstacle) return undefined;
+  const isPeer = ({ connection, isAwaited = false, isSelf, planned }: PeerTarget): boolean =>
     isAwaited || (!isSelf && (planned || connection?.authenticated === true));
-  if (contacts.some(isPeer)) return undefined;
+  if (targets.some(isPeer)) return undefined;
   const because = (reason: NoPeersReason, example: string): NoPeers => ({
     reason,
     detail: `${noPeersReasons[reason]} (${example})`,
   });
   const [unanswered] = silent;
   if (unanswered) return because("none-answers", `${placeOf(unanswered.peer)}: ${unanswered.detail}`);
-  const selves = contacts.filter(({ isSelf }) => isSelf).map(({ peer }) => peer);
+  const selves = targets.filter(({ isSelf }) => isSelf).map(({ peer }) => peer);
   // A static peer may well be this Core's own load balancer.
   const unusable = [...selves, ...peering.special].find(({ nodeType }) => nodeType !== "External");
   if (unusable) return because("none-usable", placeOf(unusable));
@@ -98,12 +98,12 @@ function placeOf({ name, namespace, peerString }: AnyPeer): string {
 
 /** Only pods of this cluster count: a static peer or another cluster's entry may be a second way to the same Core. */
 function findSharedNodeIds(
-  { contacts = [], nodeId, stale = [] }: ProblemInput,
+  { targets = [], nodeId, stale = [] }: ProblemInput,
   { pod }: ProblemSettings,
 ): SharedNodeId[] {
   const pods = new Map<string, Set<string>>();
   if (nodeId !== undefined) pods.set(nodeId, new Set([`${pod.namespace}/${pod.name}`]));
-  for (const { nodeId: id, peer } of contacts)
+  for (const { nodeId: id, peer } of targets)
     if (id !== undefined && peer.pod !== undefined && peer.cluster === undefined)
       pods.set(id, (pods.get(id) ?? new Set<string>()).add(`${peer.namespace}/${peer.pod}`));
   for (const { connection, former, successor, verdict } of stale) {

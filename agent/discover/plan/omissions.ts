@@ -1,7 +1,7 @@
 import type { Omission } from "../../../lib/contract/status/AgentStatus.ts";
 import { labels } from "../../../lib/contract/names.ts";
 import { type OmissionReason, omissionReasons } from "../../../lib/contract/status/statusCodes.ts";
-import type { Picture } from "../../PeerView.ts";
+import type { PeerView } from "../../PeerView.ts";
 import type { ObservedNetwork } from "../read/observedNetwork.ts";
 
 /** Which namespaces count. */
@@ -74,7 +74,7 @@ export interface Admittance {
 export function explainNobody({
   peers,
   omissions,
-}: Pick<Picture, "peers" | "omissions">): string | undefined {
+}: Pick<PeerView, "peers" | "omissions">): string | undefined {
   const without = omissions.filter(({ reason }) => reason === "ipv6-only").length;
   if (peers.length > 0 || without === 0) return undefined;
   return `ipv6-only: none of ${without} validators can be listed, because Core needs IPv4 addresses and none has one; use a dual-stack cluster and Services with ipFamilyPolicy PreferDualStack, or advertise IPv4 addresses`;

@@ -1,6 +1,6 @@
 import type { Omission } from "../../../lib/contract/status/AgentStatus.ts";
 import { comparePeers, compareText, isNamed, type NamedPeer, type Peer } from "../../../lib/contract/Peer.ts";
-import type { Picture } from "../../PeerView.ts";
+import type { PeerView } from "../../PeerView.ts";
 import type { ObservedSlice } from "../read/readEndpointSlice.ts";
 import type { LoadBalancer } from "../read/readLoadBalancer.ts";
 import type { ObservedNode } from "../read/readStellarNode.ts";
@@ -70,7 +70,7 @@ function findPodAddresses(
  * considered, besides linked clusters; static peers always count, even if another entry claims their address. If the
  * list is too large for a ConfigMap, fitList cuts it.
  */
-export function planPeers(observation: Observation): Picture {
+export function planPeers(observation: Observation): PeerView {
   const { nodes, slices, staticPeers } = observation;
   const byOrigin = sortByOrigin(slices, observation.peersNamespace);
   const selected = observation.selected ?? new Set(nodes ? [] : slices);

@@ -15,7 +15,7 @@ import { VirtualClock } from "../../lab/VirtualClock.ts";
 import { makeDocument } from "./makeDocument.ts";
 import { makeValidator } from "./makeValidator.ts";
 import { RecordedApplyMetrics } from "./RecordedApplyMetrics.ts";
-import { ScriptedPicture } from "./ScriptedPeerView.ts";
+import { ScriptedPeerView } from "./ScriptedPeerView.ts";
 
 const passphrase = "Test SDF Network ; September 2015";
 
@@ -52,7 +52,7 @@ export class ApplierScene {
   readonly core: CoreModel;
   readonly probe: ModelProbe;
   /** The agent's view of the API. There is no picture until the test calls `publish`. */
-  readonly picture = new ScriptedPicture(this.clock);
+  readonly picture = new ScriptedPeerView(this.clock);
   /** The list that the kubelet has mounted. */
   mounted: MountedDocument | undefined;
   readonly selection: PeerSelection;

@@ -23,7 +23,7 @@ export class RecordedApplyMetrics implements ApplyMetrics {
     this.confirmations.push(milliseconds);
   }
 
-  looked(gauges: ApplyGauges): void {
+  reconciled(gauges: ApplyGauges): void {
     this.gauges = gauges;
   }
 

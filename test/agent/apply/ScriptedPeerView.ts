@@ -1,14 +1,14 @@
-import type { Picture, PictureView } from "../../../agent/PeerView.ts";
+import type { PeerView, PeerViewReader } from "../../../agent/PeerView.ts";
 import type { Peer } from "../../../lib/contract/Peer.ts";
 import type { Clock } from "../../../lib/runtime/Clock.ts";
 import { makeDocument } from "./makeDocument.ts";
 
 /** A picture that the test sets. It is absent at first, then continuously proven until `cutOff`. */
-export class ScriptedPicture implements PictureView {
+export class ScriptedPeerView implements PeerViewReader {
   /** True once an API request has failed. */
   failed = false;
   readonly #clock: Clock;
-  #picture: Picture | undefined;
+  #picture: PeerView | undefined;
   #hash: string | undefined;
   #changedAt = 0;
   /** Monotonic milliseconds of the last proof; undefined while it is proven at every moment. */
@@ -19,7 +19,7 @@ export class ScriptedPicture implements PictureView {
   }
 
   /** Makes the API show these peers. */
-  see(peers: readonly Peer[], more: Partial<Picture> = {}): void {
+  see(peers: readonly Peer[], more: Partial<PeerView> = {}): void {
     const { hash } = makeDocument(peers);
     if (hash !== this.#hash) this.#changedAt = this.#clock.monotonic();
     this.#picture = { peers, omissions: [], ...more };
@@ -40,7 +40,7 @@ export class ScriptedPicture implements PictureView {
     return this.#picture?.peers;
   }
 
-  current(): Picture | undefined {
+  current(): PeerView | undefined {
     return this.#picture;
   }
 

@@ -6,13 +6,13 @@ import type { Peer } from "../../../lib/contract/Peer.ts";
 import { RecordedLog } from "../../lab/RecordedLog.ts";
 import { VirtualClock } from "../../lab/VirtualClock.ts";
 import { makeDocument } from "./makeDocument.ts";
-import { ScriptedPicture } from "./ScriptedPeerView.ts";
+import { ScriptedPeerView } from "./ScriptedPeerView.ts";
 
 /** A selection between a picture and a mounted list that the test sets, in virtual time. */
 export class SelectionScene {
   readonly clock = new VirtualClock();
   readonly log = new RecordedLog();
-  readonly picture = new ScriptedPicture(this.clock);
+  readonly picture = new ScriptedPeerView(this.clock);
   mounted: MountedDocument | undefined;
   readonly selection: PeerSelection;
 

@@ -20,7 +20,7 @@ const metrics = {
   dialed: nothing,
   dropped: nothing,
   confirmed: nothing,
-  looked: nothing,
+  reconciled: nothing,
 };
 const unreachable = 5;
 

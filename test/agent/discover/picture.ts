@@ -4,7 +4,7 @@ import { planPeers } from "../../../agent/discover/plan/planPeers.ts";
 import { readEndpointSlice } from "../../../agent/discover/read/readEndpointSlice.ts";
 import { readLoadBalancer } from "../../../agent/discover/read/readLoadBalancer.ts";
 import { readStellarNode } from "../../../agent/discover/read/readStellarNode.ts";
-import type { Picture } from "../../../agent/PeerView.ts";
+import type { PeerView } from "../../../agent/PeerView.ts";
 
 /** Builds discovery's picture from API objects in all namespaces. Without `nodes`, the source is `endpointslices`. */
 export function picture(observed: {
@@ -16,7 +16,7 @@ export function picture(observed: {
   readonly peersNamespace?: string;
   readonly ownNamespace?: string;
   readonly services?: readonly unknown[];
-}): Picture {
+}): PeerView {
   return planPeers({
     nodes: observed.nodes?.map(readStellarNode).filter((node) => node !== undefined),
     slices: (observed.slices ?? []).map(readEndpointSlice).filter((slice) => slice !== undefined),

@@ -23,7 +23,7 @@ function use(metrics: AgentMetrics): void {
   apply.reloaded("unsupported");
   apply.dialed("asked");
   apply.confirmed(250);
-  apply.looked({
+  apply.reconciled({
     healthy: true,
     source: "picture",
     planned: 8,
@@ -117,7 +117,7 @@ describe("the agent's metrics", () => {
     const changing = new AgentMetrics({ version: "1.2.3" });
     use(changing);
     changing.discovery.pictured(new Map([["mainnet", 1]]), new Map());
-    changing.apply.looked({
+    changing.apply.reconciled({
       healthy: false,
       source: "file",
       planned: 0,

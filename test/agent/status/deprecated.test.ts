@@ -65,7 +65,7 @@ describe("the deprecated metrics", () => {
     metrics.apply.listReceived();
     metrics.apply.listRejected("schema");
     metrics.apply.listRefused("schema");
-    metrics.apply.looked({ ...gauges, source: "picture" });
+    metrics.apply.reconciled({ ...gauges, source: "picture" });
     const counters = [
       'documents_received_total{source="file"} 1',
       'documents_received_total{source="api"} 2',
@@ -79,7 +79,7 @@ describe("the deprecated metrics", () => {
         "document_behind_seconds 1.5",
       ]);
     metrics.apply.listRefused(undefined);
-    metrics.apply.looked({ ...gauges, source: "file", differs: 0 });
+    metrics.apply.reconciled({ ...gauges, source: "file", differs: 0 });
     assert.deepEqual(await scrape(metrics), [
       ...counters,
       'document_source{source="file"} 1',

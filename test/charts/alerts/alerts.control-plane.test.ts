@@ -24,7 +24,7 @@ import { ListCheck } from "../../../webhook/provision/survey/ListCheck.ts";
 import { Surveyor } from "../../../webhook/provision/survey/Surveyor.ts";
 import { ApplierScene } from "../../agent/apply/ApplierScene.ts";
 import { makeDocument } from "../../agent/apply/makeDocument.ts";
-import { ScriptedPicture } from "../../agent/apply/ScriptedPeerView.ts";
+import { ScriptedPeerView } from "../../agent/apply/ScriptedPeerView.ts";
 import { unasked } from "../../agent/publish/unasked.ts";
 import { makePeer } from "../../agent/publish/makePeer.ts";
 import { makeStored } from "../../agent/publish/makeStored.ts";
@@ -93,7 +93,7 @@ describe("each alert of the chart, by the fault that it is for", { skip }, () =>
   function agent(leading = true): AgentMetrics {
     const metrics = new AgentMetrics({ version: "1", installation });
     metrics.leading(leading);
-    metrics.apply.looked(healthy);
+    metrics.apply.reconciled(healthy);
     scene.pods.set("v1-0", { labels: { namespace: "validators" }, registry: metrics.registry });
     return metrics;
   }
@@ -288,7 +288,7 @@ describe("each alert of the chart, by the fault that it is for", { skip }, () =>
     const look = async (seconds: number): Promise<void> => {
       await network.clock.advance(seconds * 1_000);
       const info = await new ModelCoreApi(core).info(new AbortController().signal);
-      apply.looked({ ...healthy, quorum: info.ok ? info.value.quorum : undefined });
+      apply.reconciled({ ...healthy, quorum: info.ok ? info.value.quorum : undefined });
     };
     await look(60);
     await scene.after(15);
@@ -298,7 +298,7 @@ describe("each alert of the chart, by the fault that it is for", { skip }, () =>
   });
 
   it("StellarPeerCoreUnhealthy: the network has halted", async () => {
-    agent().apply.looked({ ...healthy, healthy: false });
+    agent().apply.reconciled({ ...healthy, healthy: false });
     await scene.after(16, "StellarPeerCoreUnhealthy");
   });
 
@@ -346,7 +346,7 @@ describe("each alert of the chart, by the fault that it is for", { skip }, () =>
     ["StellarPeerAddressShared", { sharedAddresses: [{ address: "127.0.0.6:11625", peers: 2 }] }],
   ] as const)
     it(`${alert}: the agent of a healthy Core measures it`, async () => {
-      agent().apply.looked({ ...healthy, problems });
+      agent().apply.reconciled({ ...healthy, problems });
       await scene.after(16, alert);
     });
 
@@ -419,14 +419,14 @@ describe("each alert of the chart, by the fault that it is for", { skip }, () =>
     for (let minute = 0; minute < 2; minute += 1) await applier.clock.advance(60_000);
     const { gauges } = applier.metrics;
     assert.ok(gauges);
-    metrics.apply.looked(gauges);
+    metrics.apply.reconciled(gauges);
     await scene.after(32, "StellarPeerCoreNotConnected");
   });
 
   it("StellarPeerListDiffers: a validator came, and nobody publishes", async () => {
     const { clock } = scene;
     const metrics = agent().apply;
-    const picture = new ScriptedPicture(clock);
+    const picture = new ScriptedPeerView(clock);
     let mounted = { document: makeDocument([makePeer(1)]), receivedAt: 0 };
     const selection = new PeerSelection({
       picture,
@@ -438,7 +438,7 @@ describe("each alert of the chart, by the fault that it is for", { skip }, () =>
     scene.beforeScrape = () => {
       const source = selection.choose()?.source;
       const differs = selection.differsFor();
-      metrics.looked({ healthy: true, source, planned: 1, connected: 1, unread: 0, differs });
+      metrics.reconciled({ healthy: true, source, planned: 1, connected: 1, unread: 0, differs });
     };
     picture.see([makePeer(1)]);
     await scene.after(20);

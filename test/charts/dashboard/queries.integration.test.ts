@@ -28,7 +28,7 @@ async function scrapeTroubled(): Promise<Recording> {
     agent.apply.listRefused("not-json");
     agent.apply.dialed("asked");
     agent.apply.confirmed(700);
-    agent.apply.looked({
+    agent.apply.reconciled({
       healthy: false,
       source: "file",
       planned: 3,
@@ -139,7 +139,7 @@ describe("the dashboard's queries, evaluated by promtool", { skip: promtool.skip
 
   it("show nothing wrong while all is well", async () => {
     const { apply, registry } = new AgentMetrics({ version: "1" });
-    apply.looked({ healthy: true, source: "picture", planned: 2, connected: 2, unread: 0, differs: 0 });
+    apply.reconciled({ healthy: true, source: "picture", planned: 2, connected: 2, unread: 0, differs: 0 });
     for (const text of [await registry.metrics(), earlierAgent.healthy])
       await testRules(recordOnce(text), [], [wrong()]);
   });

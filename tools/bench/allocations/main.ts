@@ -1,5 +1,5 @@
 import { makeReview, openHandler } from "../handler/openHandler.ts";
-import { openLook } from "./openReconcile.ts";
+import { openReconcile } from "./openReconcile.ts";
 
 /** Prints the bytes that one call allocates. The arguments give the operation and its size; see countAllocations. */
 
@@ -13,7 +13,7 @@ function openReview(podBytes: number): () => unknown {
 
 const [what, size] = process.argv.slice(2);
 
-const call = what === "look" ? openLook(Number(size)) : openReview(Number(size));
+const call = what === "look" ? openReconcile(Number(size)) : openReview(Number(size));
 
 async function callOften(): Promise<void> {
   for (let count = 0; count < calls; count += 1) await call();

@@ -10,7 +10,7 @@ import { RecordedApplyMetrics } from "../../../test/agent/apply/RecordedApplyMet
 import { RecordedLog } from "../../../test/lab/RecordedLog.ts";
 
 /** Returns the check that an agent runs every 30 s in steady state, with its Core connected to all validators. */
-export function openLook(validators: number): () => Promise<unknown> {
+export function openReconcile(validators: number): () => Promise<unknown> {
   const peers = Array.from({ length: validators }, (_, index) => makeValidator(index + 1));
   const [own = makeValidator(1), ...others] = peers;
   const connections = others.map(({ name, peerString }): CorePeer => {
@@ -44,5 +44,5 @@ export function openLook(validators: number): () => Promise<unknown> {
     }),
     metrics: new RecordedApplyMetrics(),
   });
-  return () => applier.look(signal);
+  return () => applier.reconcile(signal);
 }

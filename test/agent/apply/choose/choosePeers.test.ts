@@ -2,7 +2,11 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import * as fc from "fast-check";
 import { choosePeers } from "../../../../agent/apply/choose/choosePeers.ts";
-import type { ChosenPeers, PeerCandidates, OwnPicture } from "../../../../agent/apply/choose/choosePeers.ts";
+import type {
+  ChosenPeers,
+  PeerCandidates,
+  ViewCandidate,
+} from "../../../../agent/apply/choose/choosePeers.ts";
 import type { MountedDocument } from "../../../../agent/files/MountedList.ts";
 import type { Peer } from "../../../../lib/contract/Peer.ts";
 import { makeDocument } from "../makeDocument.ts";
@@ -10,7 +14,7 @@ import { makeValidator } from "../makeValidator.ts";
 
 const [own, two, three] = [makeValidator(1), makeValidator(2), makeValidator(3)];
 
-function seen(peers: readonly Peer[], differing: Partial<OwnPicture> = {}): OwnPicture {
+function seen(peers: readonly Peer[], differing: Partial<ViewCandidate> = {}): ViewCandidate {
   return { peers, hash: makeDocument(peers).hash, since: 1_000, provenAt: 5_000, fresh: true, ...differing };
 }
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { type NextLookInput, planNextLook } from "../../../../agent/apply/plan/decideStep.ts";
+import { type DelayInput, decideDelay } from "../../../../agent/apply/plan/decideStep.ts";
 import type { PeerStatus } from "../../../../lib/contract/status/AgentStatus.ts";
 import type { PeerState } from "../../../../lib/contract/status/statusCodes.ts";
 import { makeValidator } from "../makeValidator.ts";
@@ -11,9 +11,9 @@ function peer(state: PeerState, planned = true): PeerStatus {
   return { ...makeValidator(1), planned, state, attempts: 1 };
 }
 
-function next(differing: Partial<NextLookInput>): number {
+function next(differing: Partial<DelayInput>): number {
   const calm = { step: nothing, waitingFor: undefined, streak: 0, peers: [], sinceAction: Infinity };
-  return planNextLook({ ...calm, ...differing });
+  return decideDelay({ ...calm, ...differing });
 }
 
 describe("the next check of Core", () => {

@@ -3,12 +3,12 @@ import { describe, it } from "node:test";
 import * as fc from "fast-check";
 import type { DialRecord, ReloadRecord } from "../../../../agent/apply/history/CoreAttempts.ts";
 import { decideStep, type Step, type StepInput } from "../../../../agent/apply/plan/decideStep.ts";
-import type { DialTarget } from "../../../../agent/apply/history/TenantDials.ts";
+import type { DialAddress } from "../../../../agent/apply/history/TenantDials.ts";
 import { makeValidator } from "../makeValidator.ts";
 
 const now = 100_000;
 
-const target = (index: number): DialTarget => {
+const target = (index: number): DialAddress => {
   const { ip, port, peerString, namespace } = makeValidator(index);
   return { ip, port, peerString, tenants: [namespace] };
 };

@@ -1,24 +1,24 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import type { Contact } from "../../../../agent/apply/identify/PeerTargets.ts";
+import type { PeerTarget } from "../../../../agent/apply/identify/PeerTargets.ts";
 import { limitTenants } from "../../../../agent/apply/plan/limitTargets.ts";
 import type { FormerDial } from "../../../../agent/apply/history/TenantDials.ts";
 import { makeValidator } from "../makeValidator.ts";
 
-function missing(index: number, namespace: string): Contact {
+function missing(index: number, namespace: string): PeerTarget {
   const peer = makeValidator(index, { namespace });
   const addresses = [peer.peerString];
   const common = { planned: true, connection: undefined, isSelf: false, answers: false, problem: undefined };
   return { peer, addresses, tenants: [namespace], ...common };
 }
 
-function connected(index: number, namespace: string): Contact {
-  const contact = missing(index, namespace);
-  const address = contact.peer.peerString;
-  return { ...contact, connection: { address, direction: "outbound", authenticated: true, id: "" } };
+function connected(index: number, namespace: string): PeerTarget {
+  const target = missing(index, namespace);
+  const address = target.peer.peerString;
+  return { ...target, connection: { address, direction: "outbound", authenticated: true, id: "" } };
 }
 
-const contacts = [connected(2, "a"), missing(3, "a"), missing(4, "a"), missing(5, "b")];
+const targets = [connected(2, "a"), missing(3, "a"), missing(4, "a"), missing(5, "b")];
 
 /** The names of the peers that stay planned, given `former` connections to former addresses of tenant `a`. */
 function planned(
@@ -26,12 +26,12 @@ function planned(
   { spare = 0, namespace = "own", isConnected = true, others = [""] } = {},
 ): string {
   const dials = Array.from({ length: former }, (): FormerDial => ({ tenants: ["a"], at: 0, isConnected }));
-  const shared = contacts.map((contact, index) => {
+  const shared = targets.map((target, index) => {
     const other = others[index] ?? "";
-    return other === "" ? contact : { ...contact, tenants: [other, ...contact.tenants] };
+    return other === "" ? target : { ...target, tenants: [other, ...target.tenants] };
   });
   const left = limitTenants(shared, dials, { spare, namespace });
-  return left.flatMap((contact) => (contact.planned ? [contact.peer.name] : [])).join(" ");
+  return left.flatMap((target) => (target.planned ? [target.peer.name] : [])).join(" ");
 }
 
 describe("a tenant's missing peers", () => {

@@ -1,14 +1,14 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { describePeers } from "../../../../agent/apply/report/describePeers.ts";
-import type { Contact } from "../../../../agent/apply/identify/PeerTargets.ts";
+import type { PeerTarget } from "../../../../agent/apply/identify/PeerTargets.ts";
 import type { CorePeer } from "../../../../agent/core/CoreApi.ts";
 import { makeValidator } from "../makeValidator.ts";
 
 const peer = makeValidator(2);
 const now = 100_000;
 
-const missing: Contact = {
+const missing: PeerTarget = {
   peer,
   tenants: [peer.namespace],
   planned: true,
@@ -25,7 +25,7 @@ function connection(authenticated: boolean, direction: CorePeer["direction"] = "
 
 type Attempts = ReturnType<Parameters<typeof describePeers>[1]>;
 
-function stateOf(differing: Partial<Contact>, attempts?: Attempts): string | undefined {
+function stateOf(differing: Partial<PeerTarget>, attempts?: Attempts): string | undefined {
   return describePeers([{ ...missing, ...differing }], () => attempts, now)[0]?.state;
 }
 
@@ -58,8 +58,8 @@ describe("the state of a peer", () => {
   });
 
   it("comes with its direction and attempts", () => {
-    const contact = { ...missing, connection: connection(true, "inbound") };
-    const [status] = describePeers([contact], () => ({ attempts: 3, lastAt: 0 }), now);
+    const target = { ...missing, connection: connection(true, "inbound") };
+    const [status] = describePeers([target], () => ({ attempts: 3, lastAt: 0 }), now);
     assert.deepEqual(status, {
       namespace: "validators",
       name: "v2",

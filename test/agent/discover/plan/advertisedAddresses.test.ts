@@ -4,7 +4,7 @@ import { planPeers } from "../../../../agent/discover/plan/planPeers.ts";
 import { readEndpointSlice } from "../../../../agent/discover/read/readEndpointSlice.ts";
 import { readLoadBalancer } from "../../../../agent/discover/read/readLoadBalancer.ts";
 import { readStellarNode } from "../../../../agent/discover/read/readStellarNode.ts";
-import type { Picture } from "../../../../agent/PeerView.ts";
+import type { PeerView } from "../../../../agent/PeerView.ts";
 import { isNamed } from "../../../../lib/contract/Peer.ts";
 import { staticPeers } from "../../../../lib/contract/settings/staticPeers.ts";
 import { objects } from "../objects.ts";
@@ -16,11 +16,11 @@ const testnet = { "stellar-network": "Testnet", "stellar.org/node-type": "Valida
 
 const advertise = "peer-discovery.stellar.org/advertise-address";
 
-function addresses({ named = [], peers }: Picture): readonly string[] {
+function addresses({ named = [], peers }: PeerView): readonly string[] {
   return [...peers, ...named].map(({ name, peerString }) => `${name}@${peerString}`);
 }
 
-function reasons({ omissions }: Picture): Readonly<Record<string, string>> {
+function reasons({ omissions }: PeerView): Readonly<Record<string, string>> {
   return Object.fromEntries(omissions.map(({ name, reason }) => [name, reason]));
 }
 
@@ -34,7 +34,7 @@ describe("the advertised address of a StellarNode", () => {
 
   it("may have its own port", () => {
     const slices = [sliceOfA("a")];
-    const at = (text: string): Picture => picture({ nodes: [node("a", { advertise: text })], slices });
+    const at = (text: string): PeerView => picture({ nodes: [node("a", { advertise: text })], slices });
     assert.deepEqual(addresses(at("198.51.100.1:21625")), ["a@198.51.100.1:21625"]);
     for (const wrong of ["198.51.100.1:0", "198.51.100.1:", "198.51.100.1:1:1", "a.example:11625"])
       assert.deepEqual(reasons(at(wrong)), { a: "bad-advertise-address" });

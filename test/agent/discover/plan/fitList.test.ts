@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import * as fc from "fast-check";
 import { fitList } from "../../../../agent/discover/plan/fitList.ts";
-import type { Picture } from "../../../../agent/PeerView.ts";
+import type { PeerView } from "../../../../agent/PeerView.ts";
 import { hasUnknownNetwork, networkOf } from "../../../../lib/contract/networks.ts";
 import { comparePeers, type Peer } from "../../../../lib/contract/Peer.ts";
 import { renderPeers } from "../../../../lib/contract/renderPeers.ts";
@@ -213,7 +213,7 @@ describe("with any list and any limit", () => {
     );
     fc.assert(
       fc.property(shuffled, ([peers, other, maxBytes]) => {
-        const sorted = ({ peers, omissions }: Picture) => [peers.toSorted(comparePeers), omissions];
+        const sorted = ({ peers, omissions }: PeerView) => [peers.toSorted(comparePeers), omissions];
         assert.deepEqual(sorted(fitList(other, maxBytes)), sorted(fitList(peers, maxBytes)));
       }),
     );
