@@ -92,13 +92,14 @@ export class Program {
 
   /**
    * Returns the seconds from startup until `url` returned 200. For HTTPS, `ca` is the CA in PEM. Rejects with the
-   * program's output after 30 s.
+   * program's output if it exits, or after two minutes.
    */
   async ready(url: string, ca?: string): Promise<number> {
     for (;;) {
       const seconds = (performance.now() - this.#began) / 1000;
       if (await isAnswering(url, ca)) return (performance.now() - this.#began) / 1000;
-      if (seconds > 30 || !running.has(this.#child)) throw new Error(`${url} is not ready: ${this.#said}`);
+      if (!running.has(this.#child)) throw new Error(`the program behind ${url} has exited: ${this.#said}`);
+      if (seconds > 120) throw new Error(`${url} is not ready after two minutes: ${this.#said}`);
       await pass(2);
     }
   }
