@@ -12,6 +12,7 @@ import { runTasks, type Task } from "../lib/runtime/runTasks.ts";
 import { AdmissionEvents } from "./admission/AdmissionEvents.ts";
 import { admissionLimits } from "./admission/admissionLimits.ts";
 import { AdmissionServer } from "./admission/AdmissionServer.ts";
+import type { CertificateSource } from "./tls/CertificateSource.ts";
 import { WatchedLimits } from "./WatchedLimits.ts";
 import { ProbeServer } from "./admission/ProbeServer.ts";
 import type { WebhookMetrics } from "./admission/WebhookMetrics.ts";
@@ -24,7 +25,7 @@ import { ProvisionPrometheus } from "./provision/ProvisionPrometheus.ts";
 import type { SigningPair } from "./tls/CertificateAuthority.ts";
 import { MountedCertificates } from "./tls/MountedCertificates.ts";
 import { certificateLife } from "./tls/planCertificates.ts";
-import { type CertificateSource, ServingCertificates } from "./tls/ServingCertificates.ts";
+import { ServingCertificates } from "./tls/ServingCertificates.ts";
 import type { WebhookSettings } from "./webhookSettings.ts";
 
 export interface WebhookOptions {

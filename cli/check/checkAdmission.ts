@@ -4,7 +4,7 @@ import type { CallOptions } from "../../lib/kube/KubeApi.ts";
 import type { KubeObject } from "../../lib/kube/KubeObject.ts";
 import type { InjectionSettings } from "../../webhook/inject/injectionSettings.ts";
 import { planInjection } from "../../webhook/inject/planInjection.ts";
-import { readPod } from "../../webhook/inject/Pod.ts";
+import { readPod } from "../../webhook/inject/readPod.ts";
 import { formatAmount } from "../../webhook/inject/resources/Amounts.ts";
 import { podDemand, type ResourceDemand } from "../../webhook/inject/resources/PodDemand.ts";
 import { countedBy, type ResourceQuota } from "../../webhook/inject/resources/ResourceQuota.ts";

@@ -9,7 +9,8 @@ import {
 } from "../../lib/kube/KubeObject.ts";
 import { findCautions } from "../../webhook/inject/cautions.ts";
 import { injectionVariables } from "../../webhook/inject/injectionSettings.ts";
-import { isValidator, readPod } from "../../webhook/inject/Pod.ts";
+import { isValidator } from "../../webhook/inject/Pod.ts";
+import { readPod } from "../../webhook/inject/readPod.ts";
 import { deployedSettings, observeInstallations } from "../cluster/Installation.ts";
 import { observe } from "../cluster/observe.ts";
 import { type Finding, notVisible } from "../Finding.ts";

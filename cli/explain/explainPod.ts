@@ -2,7 +2,7 @@ import { matchesSelector } from "../../lib/kube/matchesSelector.ts";
 import { findCautions } from "../../webhook/inject/cautions.ts";
 import type { InjectionContext, InjectionDecision } from "../../webhook/inject/InjectionDecision.ts";
 import { planInjection } from "../../webhook/inject/planInjection.ts";
-import { readPod } from "../../webhook/inject/Pod.ts";
+import { readPod } from "../../webhook/inject/readPod.ts";
 import { planPolicyInjection } from "../../webhook/policy/planPolicyInjection.ts";
 import { type NamespaceLimits, withoutUsage } from "../../webhook/inject/resources/findObstacles.ts";
 import {

@@ -4,7 +4,7 @@ import type { ClusterPod } from "../../lib/kube/KubeObject.ts";
 import { describeOutdatedAgent } from "../../webhook/inject/describeOutdatedAgent.ts";
 import type { InjectionDecision } from "../../webhook/inject/InjectionDecision.ts";
 import type { InjectionSettings } from "../../webhook/inject/injectionSettings.ts";
-import { readPod } from "../../webhook/inject/Pod.ts";
+import { readPod } from "../../webhook/inject/readPod.ts";
 import { findValidatorObstacle } from "../cluster/podObstacles.ts";
 import type { Finding } from "../Finding.ts";
 import { nextSteps, upgradeAdvice } from "./nextSteps.ts";

@@ -1,4 +1,4 @@
-import { readPod } from "../../webhook/inject/Pod.ts";
+import { readPod } from "../../webhook/inject/readPod.ts";
 import type { NamespaceLimits } from "../../webhook/inject/resources/findObstacles.ts";
 import { podDemand, type ResourceDemand, totalDemand } from "../../webhook/inject/resources/PodDemand.ts";
 import { countedBy, type ResourceQuota } from "../../webhook/inject/resources/ResourceQuota.ts";

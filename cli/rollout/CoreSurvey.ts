@@ -1,7 +1,7 @@
 import { ApiError } from "../../lib/kube/ApiError.ts";
 import { type ClusterPod, objectKey } from "../../lib/kube/KubeObject.ts";
 import type { CorePorts } from "../../webhook/inject/corePorts.ts";
-import { mayShareNetwork } from "../../webhook/provision/survey/planRemediation.ts";
+import { mayShareNetwork } from "../../webhook/provision/survey/podHealth.ts";
 import { type CoreReport, isBooting, isClosing, readCoreReport, reportPaths } from "./CoreReport.ts";
 import type { RolloutContext } from "./RolloutApi.ts";
 import { adminPort, describeDown, listValidators } from "./validatorPods.ts";

@@ -1,11 +1,7 @@
 import { ApiError } from "../../lib/kube/ApiError.ts";
 import type { ClusterPod } from "../../lib/kube/KubeObject.ts";
 import { hasEnded } from "../../webhook/inject/Pod.ts";
-import {
-  describeEviction,
-  type Eviction,
-  replacementsOf,
-} from "../../webhook/provision/survey/planRemediation.ts";
+import { describeEviction, type Eviction, replacementsOf } from "../../webhook/provision/survey/Eviction.ts";
 import { observeInstallations } from "../cluster/Installation.ts";
 import { findValidatorObstacle } from "../cluster/podObstacles.ts";
 import { CommandError } from "../Command.ts";

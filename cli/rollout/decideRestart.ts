@@ -1,4 +1,4 @@
-import { isReady, mayShareNetwork } from "../../webhook/provision/survey/planRemediation.ts";
+import { isReady, mayShareNetwork } from "../../webhook/provision/survey/podHealth.ts";
 import { isInjected } from "../status/observeAgents.ts";
 import { type CoreReport, isClosing } from "./CoreReport.ts";
 import type { Survey, Validator } from "./CoreSurvey.ts";

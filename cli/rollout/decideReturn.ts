@@ -1,4 +1,4 @@
-import { isReady } from "../../webhook/provision/survey/planRemediation.ts";
+import { isReady } from "../../webhook/provision/survey/podHealth.ts";
 import { isClosing } from "./CoreReport.ts";
 import type { Survey, Validator } from "./CoreSurvey.ts";
 import { answering, describeState, neighborsOf } from "./decideRestart.ts";

@@ -4,7 +4,7 @@ import type { ClusterPod } from "../../lib/kube/KubeObject.ts";
 import { type DroppedObject, keptMetadata } from "../../lib/kube/ObjectFilter.ts";
 import { type CorePorts, corePortsOf } from "../../webhook/inject/corePorts.ts";
 import { hasCompleted, isValidator, type Pod } from "../../webhook/inject/Pod.ts";
-import { companions } from "../../webhook/provision/survey/planRemediation.ts";
+import { companions } from "../../webhook/provision/survey/podHealth.ts";
 import { CommandError } from "../Command.ts";
 import type { RolloutContext } from "./RolloutApi.ts";
 

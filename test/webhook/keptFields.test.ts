@@ -8,7 +8,8 @@ import { describeOutdatedAgent } from "../../webhook/inject/describeOutdatedAgen
 import { parseInjectionSettings } from "../../webhook/inject/injectionSettings.ts";
 import { planInjection } from "../../webhook/inject/planInjection.ts";
 import { keptFields, keptFieldsFor } from "../../webhook/keptFields.ts";
-import { describeEviction, planRemediation } from "../../webhook/provision/survey/planRemediation.ts";
+import { describeEviction } from "../../webhook/provision/survey/Eviction.ts";
+import { planRemediation } from "../../webhook/provision/survey/planRemediation.ts";
 import { planBindings } from "../../webhook/provision/plan/planBindings.ts";
 import { planCopies } from "../../webhook/provision/plan/list/planCopies.ts";
 import { readServiceAccount } from "../../webhook/provision/plan/ProvisionObservation.ts";

@@ -5,8 +5,9 @@ import { ConnectionBound } from "../../lib/runtime/serving/ConnectionBound.ts";
 import { listenOnAnyFamily, withoutSchemas } from "../../lib/runtime/serving/fastifyServer.ts";
 import type { AdmissionLimits } from "./admissionLimits.ts";
 import { BodyBudget } from "./BodyBudget.ts";
-import { type ReadBody, readBody, UnreadBodyError } from "./readBody.ts";
+import { type ReadBody, readBody } from "./readBody.ts";
 import { type ReviewAnswer, ReviewHandler, type ReviewHandlerOptions } from "./ReviewHandler.ts";
+import { UnreadBodyError } from "./UnreadBodyError.ts";
 
 /** PEM. */
 export interface ServingCertificate {

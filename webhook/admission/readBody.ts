@@ -2,6 +2,7 @@ import type { Readable } from "node:stream";
 import { JsonValueCounter } from "../../lib/runtime/JsonValueCounter.ts";
 import type { AdmissionLimits } from "./admissionLimits.ts";
 import type { BodyBudget } from "./BodyBudget.ts";
+import { UnreadBodyError } from "./UnreadBodyError.ts";
 
 export interface ReadBodyOptions {
   readonly limits: Pick<AdmissionLimits, "body" | "values">;
@@ -20,17 +21,6 @@ export type ReadBody =
     };
 
 type Refusal = Extract<ReadBody, { ok: false }>;
-
-/** The client is at fault that its body was not read to the end. The connection can't serve another request. */
-export class UnreadBodyError extends Error {
-  override readonly name = "UnreadBodyError";
-  readonly reason: "incomplete" | "too-large";
-
-  constructor(reason: UnreadBodyError["reason"], message: string, options?: ErrorOptions) {
-    super(message, options);
-    this.reason = reason;
-  }
-}
 
 /** Bytes of memory for each chunk besides its content: a client may send one byte at a time. */
 const overhead = 512;

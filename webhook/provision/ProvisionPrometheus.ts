@@ -1,6 +1,6 @@
 import { Counter, Gauge, type Registry } from "prom-client";
 import type { LinkStatus } from "../../lib/contract/status/LinkStatus.ts";
-import type { ProblemCounts, ProvisionMetrics } from "./report/ProvisionReport.ts";
+import type { ProblemCounts, ProvisionMetrics } from "./report/ProvisionMetrics.ts";
 
 /** The provisioner's metrics; all zero in a replica that does not lead. */
 export class ProvisionPrometheus implements ProvisionMetrics {

@@ -15,14 +15,8 @@ import {
   type SigningPair,
 } from "./CertificateAuthority.ts";
 import { CertificateLoop } from "./CertificateLoop.ts";
+import type { CertificateSource } from "./CertificateSource.ts";
 import { certificateLife, planLeaf } from "./planCertificates.ts";
-
-export interface CertificateSource {
-  /** True if the API server can call this replica. */
-  ready(): boolean;
-  /** Keeps the certificate up to date until the signal aborts. */
-  run(signal: AbortSignal): Promise<void>;
-}
 
 interface ServingCertificatesOptions {
   readonly api: KubeApi;

@@ -3,7 +3,7 @@ import { describe, it } from "node:test";
 import { AgentMetrics } from "../../../agent/status/AgentMetrics.ts";
 import { WebhookMetrics } from "../../../webhook/admission/WebhookMetrics.ts";
 import { ProvisionPrometheus } from "../../../webhook/provision/ProvisionPrometheus.ts";
-import { noProblems } from "../../../webhook/provision/report/ProvisionReport.ts";
+import { noProblems } from "../../../webhook/provision/report/ProvisionMetrics.ts";
 import { earlierAgent } from "../prometheus/earlierAgent.ts";
 import { type Expectation, promtool, testRules } from "../prometheus/promtool.ts";
 import { Recording } from "../prometheus/Recording.ts";

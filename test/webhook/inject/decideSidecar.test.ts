@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { decideSidecar } from "../../../webhook/inject/planInjection.ts";
+import { decideSidecar } from "../../../webhook/inject/decideSidecar.ts";
 
 test("pods that run for good get an ordinary container, so that Core starts without the agent", () => {
   for (const policy of [undefined, null, "Always"])

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { labels } from "../../../lib/contract/names.ts";
 import type { ConfigMap } from "../../../lib/kube/KubeObject.ts";
-import { ownLabels } from "../../../webhook/provision/plan/ProvisionAction.ts";
+import { ownLabels } from "../../../webhook/provision/plan/ownership.ts";
 import { makePeer } from "../../agent/publish/makePeer.ts";
 import { makeStored } from "../../agent/publish/makeStored.ts";
 import { MemoryApi } from "../../lab/memory-api/MemoryApi.ts";

@@ -5,11 +5,8 @@ import { join } from "node:path";
 import { after, before, describe, it } from "node:test";
 import { systemClock } from "../../../lib/runtime/Clock.ts";
 import { issueAuthority, issueLeaf, type SigningPair } from "../../../webhook/tls/CertificateAuthority.ts";
-import {
-  MountedCertificates,
-  type MountedPair,
-  readMountedLeaf,
-} from "../../../webhook/tls/MountedCertificates.ts";
+import { MountedCertificates } from "../../../webhook/tls/MountedCertificates.ts";
+import { type MountedPair, readMountedLeaf } from "../../../webhook/tls/readMountedLeaf.ts";
 import { RecordedLog } from "../../lab/RecordedLog.ts";
 import { eventually } from "../../lab/eventually.ts";
 import { handshake } from "./handshake.ts";

@@ -1,4 +1,4 @@
-import { readPod } from "../Pod.ts";
+import { readPod } from "../readPod.ts";
 import { type Amounts, formatAmount } from "./Amounts.ts";
 import type { LimitRange, LimitRangeItem } from "./LimitRange.ts";
 import { type PodDemand, podDemand, qosOfDemand, type ResourceDemand, totalDemand } from "./PodDemand.ts";
@@ -9,6 +9,8 @@ export interface NamespaceLimits {
   readonly ranges: readonly LimitRange[];
   readonly quotas: readonly ResourceQuota[];
 }
+
+export const noLimits: NamespaceLimits = { ranges: [], quotas: [] };
 
 /** Why the API server would refuse a pod because of its resources. */
 export interface Obstacle {

@@ -1,19 +1,9 @@
-import { names } from "../../../lib/contract/names.ts";
 import type { AgentOptions } from "../agentOptions.ts";
 import type { InjectionContext } from "../InjectionDecision.ts";
 import type { Pod } from "../Pod.ts";
 import { type Amounts, formatAmount, readAmount } from "./Amounts.ts";
-import { type NamespaceLimits, type Obstacle, type QuotaSubject, findObstacles } from "./findObstacles.ts";
-import {
-  type ContainerDemand,
-  type PodDemand,
-  type QosClass,
-  type ResourceDemand,
-  podDemand,
-  qosOfDemand,
-  sumOf,
-  withAgent,
-} from "./PodDemand.ts";
+import { type NamespaceLimits, type Obstacle, noLimits } from "./findObstacles.ts";
+import { type ContainerDemand, type PodDemand, type ResourceDemand, sumOf } from "./PodDemand.ts";
 import {
   type ResourceCandidate,
   combineResources,
@@ -21,6 +11,7 @@ import {
   resourceCandidates,
 } from "./resourceCandidates.ts";
 import { countedBy } from "./ResourceQuota.ts";
+import { ResourceTrial } from "./ResourceTrial.ts";
 
 export interface ContainerResources {
   readonly requests?: Readonly<Record<string, string>>;
@@ -36,8 +27,6 @@ type Side = "requests" | "limits";
 
 /** The original texts of amounts that are used unchanged. */
 type Wordings = ReadonlyMap<string, string>;
-
-const none: NamespaceLimits = { ranges: [], quotas: [] };
 
 const storage = "ephemeral-storage";
 
@@ -60,68 +49,6 @@ function headroomOf(base: PodDemand, limits: NamespaceLimits, side: Side, resour
   );
   const own = base.own?.[side][resource] ?? Infinity;
   return Math.max(0, Math.min(own, ...ofPods, ...ofQuotas) - sum);
-}
-
-function keyOf({ reason, object }: Obstacle): string {
-  return `${reason} ${object}`;
-}
-
-class ResourceTrial {
-  readonly #pod: Pod;
-  readonly #minor: number;
-  readonly #role: ContainerDemand["role"];
-  readonly #limits: NamespaceLimits;
-  readonly #subject: QuotaSubject;
-  readonly base: PodDemand;
-  /** The pod's class without the agent. */
-  readonly quality: QosClass;
-  /** Nothing limits the pod as a whole, so the first candidate fits. */
-  readonly free: boolean;
-  #before: ReadonlySet<string> | undefined;
-
-  constructor(pod: Pod, { server, limits = none }: InjectionContext, role: ContainerDemand["role"]) {
-    this.#pod = pod;
-    this.#minor = server.minor;
-    this.#role = role;
-    this.#limits = limits;
-    this.#subject = {
-      ends: typeof pod.spec.activeDeadlineSeconds === "number",
-      priorityClass: pod.spec.priorityClassName ?? "",
-    };
-    this.base = podDemand(pod, limits.ranges, server.minor);
-    this.quality = qosOfDemand(this.base);
-    this.free = limits.ranges.length === 0 && limits.quotas.length === 0 && !this.base.own;
-  }
-
-  /** Why the API server would refuse or change the pod with such an agent; undefined if it wouldn't. */
-  obstacle(agent: ResourceDemand): Obstacle | undefined {
-    this.#before ??= new Set([...this.#obstacles(this.base)].map(keyOf));
-    const container = { name: names.container, role: this.#role, ...agent };
-    const demand = withAgent(this.base, container, this.#pod, this.#limits.ranges, this.#minor);
-    for (const obstacle of this.#obstacles(demand))
-      // An obstacle that the pod has without the agent is not the agent's, and may be gone when the pod is created.
-      if (!this.#before.has(keyOf(obstacle))) return obstacle;
-    return this.#change(demand);
-  }
-
-  #obstacles(demand: PodDemand): Iterable<Obstacle> {
-    return findObstacles(demand, this.#limits, this.#subject);
-  }
-
-  #change(demand: PodDemand): Obstacle | undefined {
-    const quality = qosOfDemand(demand);
-    if (quality !== this.quality)
-      return {
-        reason: "pod-resources",
-        object: "",
-        detail: `the pod's QoS class would be ${quality}, not ${this.quality}`,
-      };
-    const lost = Object.keys(this.base.own?.limits ?? {}).find(
-      (name) => demand.own?.limits[name] === undefined,
-    );
-    if (lost === undefined) return undefined;
-    return { reason: "pod-resources", object: "", detail: `the pod would lose its ${lost} limit` };
-  }
 }
 
 function candidatesOf(
@@ -207,7 +134,7 @@ export function planResources(
   given: AgentOptions["resources"],
   context: InjectionContext,
 ): ResourcePlan {
-  const limits = context.limits ?? none;
+  const limits = context.limits ?? noLimits;
   const trial = new ResourceTrial(pod, context, mode === "native" ? "sidecar" : "container");
   const wanted = combineResources(given, context.settings.resources, trial.quality);
   const wordings = new Map<string, string>();

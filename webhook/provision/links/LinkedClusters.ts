@@ -5,8 +5,8 @@ import type { Log } from "../../../lib/runtime/Log.ts";
 import { type Task, runTasks } from "../../../lib/runtime/runTasks.ts";
 import type { LinkObservation } from "../plan/ProvisionObservation.ts";
 import { describeOmitted, type MirrorChoice, mostMirrored } from "./chooseMirrored.ts";
-import { type LinkFault, faultOf } from "./explainFailure.ts";
 import { LinkedCluster, type LinkedClusterOptions } from "./LinkedCluster.ts";
+import { type LinkFault, faultOf } from "./LinkFault.ts";
 
 export interface LinkedClustersOptions extends Omit<LinkedClusterOptions, "name"> {
   readonly clusters: readonly string[];

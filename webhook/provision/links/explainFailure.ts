@@ -1,21 +1,5 @@
-import { type LinkProblem, linkProblems } from "../../../lib/contract/status/statusCodes.ts";
 import type { ApiError } from "../../../lib/kube/ApiError.ts";
-
-export interface LinkFault {
-  readonly problem: LinkProblem;
-  /** A sentence. */
-  readonly detail: string;
-}
-
-/** Characters of a cause. It may quote another cluster, and goes into the log, Events and `status`. */
-const longestCause = 400;
-
-export function faultOf(problem: LinkProblem, cause = ""): LinkFault {
-  const meaning = linkProblems[problem];
-  const short = cause.length > longestCause ? `${cause.slice(0, longestCause)}…` : cause;
-  const printable = short.replaceAll(/\p{Cc}+/gu, " ");
-  return { problem, detail: cause === "" ? meaning : `${meaning}: ${printable}` };
-}
+import { type LinkFault, faultOf } from "./LinkFault.ts";
 
 /** Codes of TLS errors about certificates (Node 26, tls, "X509 certificate error codes"). */
 const certificateCode = /CERT|ISSUER|SIGNATURE|HOSTNAME|INVALID_(CA|PURPOSE)/;

@@ -3,7 +3,7 @@ import { names } from "../../../lib/contract/names.ts";
 import { type Fields, readFields } from "../../../lib/contract/readFields.ts";
 import type { KubeConnection } from "../../../lib/kube/KubeConnection.ts";
 import type { Secret } from "../../../lib/kube/KubeObject.ts";
-import { type LinkFault, faultOf } from "./explainFailure.ts";
+import { type LinkFault, faultOf } from "./LinkFault.ts";
 
 /** The way to another cluster's list, as `kubectl stellar-peers link` prints it. */
 export interface Link {

@@ -3,7 +3,7 @@ import type { Peer } from "../../../lib/contract/Peer.ts";
 import { readRecord } from "../../../lib/contract/readFields.ts";
 import type { ConfigMap } from "../../../lib/kube/KubeObject.ts";
 import { hashMatches } from "../plan/list/listIntegrity.ts";
-import { type LinkFault, faultOf } from "./explainFailure.ts";
+import { type LinkFault, faultOf } from "./LinkFault.ts";
 
 /** The list of a linked cluster. */
 export interface LinkedList {

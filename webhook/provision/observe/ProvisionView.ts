@@ -17,11 +17,11 @@ import { inNamespaces, ReflectorSet } from "../../../lib/kube/reflector/Reflecto
 import type { Clock } from "../../../lib/runtime/Clock.ts";
 import type { Random } from "../../../lib/runtime/Random.ts";
 import { runTasks } from "../../../lib/runtime/runTasks.ts";
+import { ownLabels } from "../plan/ownership.ts";
 import type { PodObservation } from "../survey/surveyPods.ts";
 import type { LinkedClusters } from "../links/LinkedClusters.ts";
 import type { ListMemory } from "./ListMemory.ts";
 import type { ListCopy } from "../plan/list/ListCopy.ts";
-import { ownLabels } from "../plan/ProvisionAction.ts";
 import {
   type LinksObservation,
   type ProvisionObservation,

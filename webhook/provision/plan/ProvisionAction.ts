@@ -1,18 +1,5 @@
-import { labels, names } from "../../../lib/contract/names.ts";
 import type { ApiError } from "../../../lib/kube/ApiError.ts";
 import type { ConfigMap, KubeObject } from "../../../lib/kube/KubeObject.ts";
-
-/** The labels on objects of the provisioner for this peers' namespace. */
-export function ownLabels(peersNamespace: string): Readonly<Record<string, string>> {
-  return { [labels.managedBy]: names.manager, [labels.provisionedFor]: peersNamespace };
-}
-
-/** True if this provisioner created the object. */
-export function isOwn(object: KubeObject, peersNamespace: string): boolean {
-  return Object.entries(ownLabels(peersNamespace)).every(
-    ([name, value]) => object.metadata.labels?.[name] === value,
-  );
-}
 
 /** One write. An update carries the observed resourceVersion, a deletion the uid. */
 export interface ProvisionAction {

@@ -1,5 +1,6 @@
 import type { RoleBinding } from "../../../lib/kube/KubeObject.ts";
-import { type ProvisionAction, ownLabels } from "./ProvisionAction.ts";
+import { ownLabels } from "./ownership.ts";
+import type { ProvisionAction } from "./ProvisionAction.ts";
 import type {
   ProvisionObservation,
   ProvisionSettings,

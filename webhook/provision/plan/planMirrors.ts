@@ -3,7 +3,8 @@ import { labels, names } from "../../../lib/contract/names.ts";
 import { networkOf, publicNetwork } from "../../../lib/contract/networks.ts";
 import type { Peer } from "../../../lib/contract/Peer.ts";
 import type { EndpointSlice } from "../../../lib/kube/KubeObject.ts";
-import { type ProvisionAction, ownLabels } from "./ProvisionAction.ts";
+import { ownLabels } from "./ownership.ts";
+import type { ProvisionAction } from "./ProvisionAction.ts";
 import type { LinkObservation, LinksObservation, ProvisionSettings } from "./ProvisionObservation.ts";
 
 /**

@@ -3,7 +3,8 @@ import { compareText } from "../../../lib/contract/Peer.ts";
 import type { ClusterPod, KubeObject, NetworkPolicy } from "../../../lib/kube/KubeObject.ts";
 import type { LabelSelector } from "../../../lib/kube/matchesSelector.ts";
 import { hasCompleted } from "../../inject/Pod.ts";
-import { type ProvisionAction, isOwn, ownLabels, planObject } from "./ProvisionAction.ts";
+import { isOwn, ownLabels } from "./ownership.ts";
+import { type ProvisionAction, planObject } from "./ProvisionAction.ts";
 import type { ProvisionObservation, ProvisionSettings } from "./ProvisionObservation.ts";
 import { findLimiting, selectLimited } from "./selectLimited.ts";
 

@@ -10,7 +10,8 @@ import type { ClusterPod, Service } from "../../../lib/kube/KubeObject.ts";
 import { matchesSelector } from "../../../lib/kube/matchesSelector.ts";
 import { corePortsOf } from "../../inject/corePorts.ts";
 import { hasCompleted, isValidator } from "../../inject/Pod.ts";
-import { type ProvisionAction, ownLabels, planObject } from "./ProvisionAction.ts";
+import { ownLabels } from "./ownership.ts";
+import { type ProvisionAction, planObject } from "./ProvisionAction.ts";
 import type { ProvisionObservation, ProvisionSettings } from "./ProvisionObservation.ts";
 import { choosePort, planPortLabels, type PodPort } from "./servicePorts.ts";
 

@@ -4,46 +4,10 @@ import type { KubeApi } from "../../../lib/kube/KubeApi.ts";
 import type { ClusterPod } from "../../../lib/kube/KubeObject.ts";
 import type { Clock } from "../../../lib/runtime/Clock.ts";
 import type { Log } from "../../../lib/runtime/Log.ts";
+import type { ProvisionMetrics } from "../report/ProvisionMetrics.ts";
+import { accountKey, type AccountCheckRecord, planAccountChecks } from "./planAccountChecks.ts";
 import type { PodObservation } from "./surveyPods.ts";
 import { type ServiceAccount, readServiceAccount } from "../plan/ProvisionObservation.ts";
-import type { ProvisionMetrics } from "../report/ProvisionReport.ts";
-
-/** `namespace/name` */
-function accountKey({ namespace, name }: ServiceAccount): string {
-  return `${namespace}/${name}`;
-}
-
-interface AccountCheckRecord {
-  /** Monotonic milliseconds. */
-  readonly at: number;
-  readonly found: boolean;
-}
-
-/** Milliseconds between two checks of an existing account, and of a missing one. */
-const presentPeriod = 600_000;
-
-const missingPeriod = 60_000;
-
-/** Accounts of one namespace in a round: thousands in one must not delay the others. */
-const share = 50;
-
-/**
- * Chooses the service accounts to check now, the longest overdue first. Missing accounts are due more often, because
- * their namespace's users may create them soon.
- */
-export function planAccountChecks(
-  accounts: readonly ServiceAccount[],
-  records: ReadonlyMap<string, AccountCheckRecord>,
-  now: number,
-): readonly ServiceAccount[] {
-  const due = (account: ServiceAccount): number => {
-    const record = records.get(accountKey(account));
-    return record ? record.at + (record.found ? presentPeriod : missingPeriod) : 0;
-  };
-  const awaited = accounts.filter((account) => due(account) <= now).toSorted((a, b) => due(a) - due(b));
-  const byNamespace = Map.groupBy(awaited, ({ namespace }) => namespace);
-  return [...byNamespace.values()].flatMap((some) => some.slice(0, share));
-}
 
 interface AccountCheckOptions {
   readonly api: KubeApi;

@@ -10,13 +10,8 @@ import { describeOutdatedAgent } from "../../inject/describeOutdatedAgent.ts";
 import type { InjectionSettings } from "../../inject/injectionSettings.ts";
 import type { planInjection } from "../../inject/planInjection.ts";
 import type { NamespaceLimits } from "../../inject/resources/findObstacles.ts";
-import {
-  describeEviction,
-  forgetReplaced,
-  noteEviction,
-  planRemediation,
-  readEviction,
-} from "./planRemediation.ts";
+import { describeEviction, forgetReplaced, noteEviction, readEviction } from "./Eviction.ts";
+import { planRemediation } from "./planRemediation.ts";
 import {
   countByNamespace,
   type PodObservation,

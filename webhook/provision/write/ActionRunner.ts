@@ -4,10 +4,11 @@ import type { Heartbeat } from "../../../lib/runtime/Heartbeat.ts";
 import type { Random } from "../../../lib/runtime/Random.ts";
 import { objectId, type ProvisionAction } from "../plan/ProvisionAction.ts";
 import type { ActionOutcome } from "../report/ProvisionReport.ts";
+import { CopyTurns } from "./CopyTurns.ts";
 import { ProvisionWriter } from "./ProvisionWriter.ts";
 import { RepairLimiter } from "./RepairLimiter.ts";
 import { RetryBackoff } from "./RetryBackoff.ts";
-import { CopyTurns, sizeOf, WriteLimiter } from "./WriteLimiter.ts";
+import { sizeOf, WriteLimiter } from "./WriteLimiter.ts";
 
 interface ActionRunnerOptions {
   readonly api: KubeApi;

@@ -1,5 +1,5 @@
 import type { Clock } from "../../../lib/runtime/Clock.ts";
-import { objectId, type ProvisionAction } from "../plan/ProvisionAction.ts";
+import type { ProvisionAction } from "../plan/ProvisionAction.ts";
 
 /**
  * Milliseconds between the starts of two writes: slightly over 50, since timers vary and must not exceed 20 a second.
@@ -19,7 +19,7 @@ const sustained = 1_000;
 const burst = 100_000_000;
 
 /** Milliseconds that a write of this many bytes takes up in the long run. */
-function timeFor(bytes: number): number {
+export function timeFor(bytes: number): number {
   return Math.max(spacing, bytes / sustained);
 }
 
@@ -53,37 +53,7 @@ export class WriteLimiter {
   }
 }
 
-/** Milliseconds of copying before the provisioner looks for more urgent writes. */
-const roundTime = 5_000;
-
 /** Bytes that a write sends and etcd stores. */
 export function sizeOf({ object, verb }: ProvisionAction): number {
   return verb === "delete" ? 0 : Buffer.byteLength(JSON.stringify(object));
-}
-
-/**
- * Divides the copies into rounds of a few seconds. Each namespace has its turn before any has a second one, even if the
- * list changes in between.
- */
-export class CopyTurns {
-  /** Places that had their turn while others still wait. */
-  readonly #served = new Set<string>();
-
-  /** True if some copies still wait for their turn. */
-  isUnfinished(): boolean {
-    return this.#served.size > 0;
-  }
-
-  /** Chooses the copies of the next round. */
-  next(copies: readonly ProvisionAction[]): readonly ProvisionAction[] {
-    const unserved = copies.filter(({ object }) => !this.#served.has(objectId(object)));
-    if (unserved.length === 0) this.#served.clear();
-    const waiting = unserved.length > 0 ? unserved : copies;
-    let left = roundTime;
-    const last = waiting.findIndex((copy) => (left -= timeFor(sizeOf(copy))) <= 0);
-    const chosen = last === -1 ? waiting : waiting.slice(0, last + 1);
-    if (chosen.length === waiting.length) this.#served.clear();
-    else for (const { object } of chosen) this.#served.add(objectId(object));
-    return chosen;
-  }
 }

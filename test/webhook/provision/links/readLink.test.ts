@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { stringify } from "yaml";
+import type { LinkFault } from "../../../../webhook/provision/links/LinkFault.ts";
 import { type Link, readLink } from "../../../../webhook/provision/links/readLink.ts";
-import type { LinkFault } from "../../../../webhook/provision/links/explainFailure.ts";
 
 interface Shape {
   readonly cluster?: object;

@@ -7,6 +7,8 @@ import {
   describeEviction,
   type Eviction,
   forgetReplaced,
+} from "../../../../webhook/provision/survey/Eviction.ts";
+import {
   planRemediation,
   type RemediationPlan,
 } from "../../../../webhook/provision/survey/planRemediation.ts";

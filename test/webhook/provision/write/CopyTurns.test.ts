@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
 import type { ProvisionAction } from "../../../../webhook/provision/plan/ProvisionAction.ts";
-import { CopyTurns } from "../../../../webhook/provision/write/WriteLimiter.ts";
+import { CopyTurns } from "../../../../webhook/provision/write/CopyTurns.ts";
 
 it("copies take turns, also when those that waited are gone", () => {
   const copies = Array.from({ length: 12 }, (_, index): ProvisionAction => {

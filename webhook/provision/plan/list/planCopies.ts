@@ -1,9 +1,10 @@
 import { configMapKeys } from "../../../../lib/contract/names.ts";
 import { compareRevisions, parseRevision } from "../../../../lib/contract/revision.ts";
 import type { ConfigMap } from "../../../../lib/kube/KubeObject.ts";
+import { ownLabels } from "../ownership.ts";
 import { digestOf, type ListCopy, reduceCopy } from "./ListCopy.ts";
 import { copiedAnnotations, hashMatches, withoutRestarts } from "./listIntegrity.ts";
-import { type ProvisionAction, ownLabels } from "../ProvisionAction.ts";
+import type { ProvisionAction } from "../ProvisionAction.ts";
 import type { ProvisionObservation, ProvisionSettings } from "../ProvisionObservation.ts";
 
 export type CopyObstacle = "outdated" | "edited";

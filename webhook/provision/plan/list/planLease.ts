@@ -1,6 +1,7 @@
 import type { Lease } from "../../../../lib/kube/election/Lease.ts";
+import { ownLabels } from "../ownership.ts";
 import { epochLimits, isEpochUnusable, readEpochs } from "./epochs.ts";
-import { type ProvisionAction, ownLabels } from "../ProvisionAction.ts";
+import type { ProvisionAction } from "../ProvisionAction.ts";
 import type { ProvisionObservation, ProvisionSettings } from "../ProvisionObservation.ts";
 
 /** The highest epoch below the limit in the list, present or last seen. Copies don't count: tenants can edit them. */

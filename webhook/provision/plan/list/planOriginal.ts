@@ -2,9 +2,10 @@ import { annotations, configMapKeys } from "../../../../lib/contract/names.ts";
 import { hashPeers, renderPeers } from "../../../../lib/contract/renderPeers.ts";
 import { parseRevision } from "../../../../lib/contract/revision.ts";
 import type { ConfigMap } from "../../../../lib/kube/KubeObject.ts";
+import { ownLabels } from "../ownership.ts";
 import { epochLimits, isEpochUnusable, readEpochs } from "./epochs.ts";
 import { copiedAnnotations, isCanonical, withoutRestarts } from "./listIntegrity.ts";
-import { type ProvisionAction, ownLabels, planRelease } from "../ProvisionAction.ts";
+import { type ProvisionAction, planRelease } from "../ProvisionAction.ts";
 import type { ProvisionObservation, ProvisionSettings } from "../ProvisionObservation.ts";
 
 interface Content {

@@ -1,0 +1,14 @@
+import { labels, names } from "../../../lib/contract/names.ts";
+import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
+
+/** The labels on objects of the provisioner for this peers' namespace. */
+export function ownLabels(peersNamespace: string): Readonly<Record<string, string>> {
+  return { [labels.managedBy]: names.manager, [labels.provisionedFor]: peersNamespace };
+}
+
+/** True if this provisioner created the object. */
+export function isOwn(object: KubeObject, peersNamespace: string): boolean {
+  return Object.entries(ownLabels(peersNamespace)).every(
+    ([name, value]) => object.metadata.labels?.[name] === value,
+  );
+}

@@ -1,0 +1,27 @@
+import type { LinkStatus } from "../../../lib/contract/status/LinkStatus.ts";
+import type { ListCheckMetrics } from "../survey/ListCheck.ts";
+import type { SurveyMetrics } from "../survey/Surveyor.ts";
+
+/** The number of objects that the provisioner can't keep as they should be, by cause. */
+export interface ProblemCounts {
+  /** An object of the same name belongs to someone else. */
+  readonly foreign: number;
+  readonly failed: number;
+  /** Others change or delete them again and again. */
+  readonly contested: number;
+  /** Service accounts without rights, because their namespace has too many. */
+  readonly unbound: number;
+}
+
+export const noProblems: ProblemCounts = { foreign: 0, failed: 0, contested: 0, unbound: 0 };
+
+/** The leading provisioner's metrics. A namespace that a map lacks has 0. */
+export interface ProvisionMetrics extends SurveyMetrics, ListCheckMetrics {
+  /** Enabled namespaces. */
+  namespaces(count: number): void;
+  problems(counts: ProblemCounts): void;
+  /** Missing service accounts of injected pods. */
+  missingAccounts(counts: ReadonlyMap<string, number>): void;
+  /** All linked clusters. */
+  links(links: readonly LinkStatus[]): void;
+}

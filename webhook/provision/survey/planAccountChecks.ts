@@ -1,0 +1,38 @@
+import type { ServiceAccount } from "../plan/ProvisionObservation.ts";
+
+/** `namespace/name` */
+export function accountKey({ namespace, name }: ServiceAccount): string {
+  return `${namespace}/${name}`;
+}
+
+export interface AccountCheckRecord {
+  /** Monotonic milliseconds. */
+  readonly at: number;
+  readonly found: boolean;
+}
+
+/** Milliseconds between two checks of an existing account, and of a missing one. */
+const presentPeriod = 600_000;
+
+const missingPeriod = 60_000;
+
+/** Accounts of one namespace in a round: thousands in one must not delay the others. */
+const share = 50;
+
+/**
+ * Chooses the service accounts to check now, the longest overdue first. Missing accounts are due more often, because
+ * their namespace's users may create them soon.
+ */
+export function planAccountChecks(
+  accounts: readonly ServiceAccount[],
+  records: ReadonlyMap<string, AccountCheckRecord>,
+  now: number,
+): readonly ServiceAccount[] {
+  const due = (account: ServiceAccount): number => {
+    const record = records.get(accountKey(account));
+    return record ? record.at + (record.found ? presentPeriod : missingPeriod) : 0;
+  };
+  const awaited = accounts.filter((account) => due(account) <= now).toSorted((a, b) => due(a) - due(b));
+  const byNamespace = Map.groupBy(awaited, ({ namespace }) => namespace);
+  return [...byNamespace.values()].flatMap((some) => some.slice(0, share));
+}

@@ -1,0 +1,42 @@
+import { labels, names } from "../../../lib/contract/names.ts";
+import { publicNetwork } from "../../../lib/contract/networks.ts";
+import type { ClusterPod } from "../../../lib/kube/KubeObject.ts";
+import { meshProxies } from "../../inject/agentContainer.ts";
+import { isValidator, wantsAgent } from "../../inject/Pod.ts";
+
+export function isReady({ status }: ClusterPod): boolean {
+  return status?.conditions?.some(({ type, status: state }) => type === "Ready" && state === "True") ?? false;
+}
+
+export function isTerminating({ metadata }: ClusterPod): boolean {
+  return metadata.deletionTimestamp !== undefined;
+}
+
+/** Containers whose readiness says nothing about Core. */
+export const companions: ReadonlySet<string> = new Set([names.container, ...meshProxies, "linkerd-proxy"]);
+
+/**
+ * Without a readiness probe, a container is ready as soon as it runs (Kubernetes, "Pod Lifecycle"), but Core may catch
+ * up for hours.
+ */
+export function hasReadinessProbe({ spec }: ClusterPod): boolean {
+  const containers = spec?.containers ?? [];
+  return containers.some(({ name, readinessProbe }) => readinessProbe && !companions.has(name));
+}
+
+/**
+ * Pods without the operator's label may belong to any network. The label tells only public networks apart: for private
+ * ones the operator hashes different fields, depending on its version and on how the passphrase is given.
+ */
+export function mayShareNetwork(one: ClusterPod, other: ClusterPod): boolean {
+  const [first, second] = [one, other].map(({ metadata }) => {
+    const network = metadata.labels?.[labels.network];
+    return network === undefined ? undefined : (publicNetwork(network) ?? "private");
+  });
+  return first === undefined || second === undefined || first === second;
+}
+
+/** Other pods of the operator, such as Horizon's, have no say in whether a quorum stands. */
+export function mayVote(pod: ClusterPod): boolean {
+  return pod.metadata.labels?.[labels.nodeType] === undefined || isValidator(pod) || wantsAgent(pod);
+}
