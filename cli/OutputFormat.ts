@@ -1,5 +1,5 @@
 import { stringify } from "yaml";
-import { UsageError } from "./Command.ts";
+import { UsageError } from "./UsageError.ts";
 
 const formats = ["text", "wide", "json", "yaml"] as const;
 

@@ -1,9 +1,11 @@
 import { existsSync, realpathSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { version } from "../lib/runtime/runProgram.ts";
-import { type Command, CommandError, UsageError } from "./Command.ts";
+import type { Command } from "./Command.ts";
+import { CommandError } from "./CommandError.ts";
+import { home } from "./home.ts";
 import { parseOptions } from "./parseOptions.ts";
-import { home } from "./renderFindings.ts";
+import { UsageError } from "./UsageError.ts";
 
 const name = "stellar-peer-discovery";
 

@@ -1,7 +1,7 @@
 import type { SkipReason } from "../webhook/inject/InjectionDecision.ts";
 import { nextSteps } from "./explain/nextSteps.ts";
-import { type FindingCode, findingCodes } from "./Finding.ts";
-import { locationOf } from "./renderFindings.ts";
+import { type FindingCode, findingCodes } from "./findingCodes.ts";
+import { locationOf } from "./findingPages.ts";
 
 /** Text from the documentation, by a finding's code or by the anchor of a section of the troubleshooting page. */
 export type HelpTopics = Readonly<Record<string, string>>;

@@ -1,9 +1,12 @@
 import { names } from "../lib/contract/names.ts";
-import { readRecord } from "../lib/contract/readFields.ts";
 import { resourcePath } from "../lib/kube/http/resourcePath.ts";
 import { clusterHelp, clusterOptions, openCluster } from "./cluster/openCluster.ts";
-import { type Command, type Terminal, UsageError } from "./Command.ts";
-import { parseOptions, readPodReference } from "./parseOptions.ts";
+import type { Command } from "./Command.ts";
+import { readLogLine } from "./LogLine.ts";
+import { parseOptions } from "./parseOptions.ts";
+import { readPodReference } from "./PodReference.ts";
+import type { Terminal } from "./Terminal.ts";
+import { UsageError } from "./UsageError.ts";
 import { visibleLine } from "./visibleText.ts";
 
 /** What `logs --help` prints. */
@@ -29,33 +32,6 @@ const options = {
 
 /** Wide enough for most event names. */
 const eventWidth = 18;
-
-function parse(line: string): unknown {
-  try {
-    return JSON.parse(line);
-  } catch {
-    return undefined;
-  }
-}
-
-/** A line of an agent's log. */
-interface LogLine {
-  /** RFC 3339. */
-  readonly time: string;
-  readonly event: string;
-  /** The message, followed by the cause, if any. */
-  readonly text: string;
-  readonly level: string;
-}
-
-/** Returns undefined if the line is not in the agent's log format. */
-export function readLogLine(line: string): LogLine | undefined {
-  const { time, level, event, msg, err } = readRecord(parse(line)) ?? {};
-  if (typeof time !== "string" || typeof event !== "string" || typeof msg !== "string") return undefined;
-  const { message } = readRecord(err) ?? {};
-  const cause = typeof message === "string" && !msg.includes(message) ? ` (${message})` : "";
-  return { time, event, text: `${msg}${cause}`, level: typeof level === "string" ? level : "" };
-}
 
 /** Formats an agent's log line for reading. Lines in other formats pass through. */
 export function renderLogLine(line: string): string {

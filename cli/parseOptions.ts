@@ -1,27 +1,6 @@
 import { parseArgs, type ParseArgsOptionsConfig } from "node:util";
-import { UsageError } from "./Command.ts";
-
-/** The edit distance: how many characters must be inserted, deleted or replaced. */
-function distance(from: string, to: string): number {
-  let previous = Array.from({ length: to.length + 1 }, (_, index) => index);
-  for (const [row, character] of Array.from(from).entries()) {
-    const current = [row + 1];
-    for (const [column, other] of Array.from(to).entries()) {
-      const replaced = (previous[column] ?? 0) + (character === other ? 0 : 1);
-      current.push(Math.min(replaced, (current[column] ?? 0) + 1, (previous[column + 1] ?? 0) + 1));
-    }
-    previous = current;
-  }
-  return previous.at(-1) ?? 0;
-}
-
-/** `; did you mean WORD?` for the closest known word, if it is close enough. */
-export function suggest(word: string, known: readonly string[]): string {
-  const [closest] = known
-    .map((one) => ({ one, far: one.startsWith(word) && word !== "" ? 1 : distance(word, one) }))
-    .toSorted((a, b) => a.far - b.far);
-  return closest && closest.far <= 2 ? `; did you mean ${closest.one}?` : "";
-}
+import { suggest } from "./suggest.ts";
+import { UsageError } from "./UsageError.ts";
 
 /**
  * Splits `-o=json` into `-o json`. kubectl accepts both (parseSingleShortArg in spf13/pflag), but Node would read
@@ -59,28 +38,4 @@ export function parseOptions<const O extends ParseArgsOptionsConfig>(args: reado
     const known = Object.keys(options).map((name) => `--${name}`);
     throw new UsageError(`there is no option ${unknown}${suggest(unknown, known)}`);
   }
-}
-
-/** A pod as a user names it. */
-export interface PodReference {
-  /** If absent, the kubeconfig's namespace applies. */
-  readonly namespace?: string;
-  readonly name: string;
-}
-
-/**
- * Reads POD, pod/POD as kubectl prints it, or NAMESPACE/POD as `status` prints it. `namespace` is the value of `-n`.
- * @throws UsageError if the two namespaces differ
- */
-export function readPodReference(text: string, namespace: string | undefined): PodReference {
-  const [name = "", before, ...others] = text
-    .replace(/^(pods?|po)\//, "")
-    .split("/")
-    .toReversed();
-  if (name === "" || before === "" || others.length > 0)
-    throw new UsageError(`${text}: name a pod as POD or as NAMESPACE/POD`);
-  if (before !== undefined && namespace !== undefined && before !== namespace)
-    throw new UsageError(`${text} is in namespace ${before}, but -n specifies ${namespace}`);
-  const own = before ?? namespace;
-  return own === undefined ? { name } : { namespace: own, name };
 }

@@ -1,5 +1,6 @@
 import { readFile } from "node:fs/promises";
-import { CommandError, type Terminal } from "./Command.ts";
+import { CommandError } from "./CommandError.ts";
+import type { Terminal } from "./Terminal.ts";
 
 const marks = [
   [[0xff, 0xfe, 0, 0], "UTF-32"],

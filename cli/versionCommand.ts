@@ -2,12 +2,13 @@ import { annotations, labels } from "../lib/contract/names.ts";
 import type { KubeObject } from "../lib/kube/KubeObject.ts";
 import { version } from "../lib/runtime/runProgram.ts";
 import { observe } from "./cluster/observe.ts";
-import { observeInstallations } from "./cluster/Installation.ts";
+import { observeInstallations } from "./cluster/observeInstallations.ts";
 import { type ClusterApi, clusterHelp, clusterOptions, openCluster } from "./cluster/openCluster.ts";
-import type { Command, Terminal } from "./Command.ts";
+import type { Command } from "./Command.ts";
 import { readOutputFormat, renderData } from "./OutputFormat.ts";
 import { parseOptions } from "./parseOptions.ts";
 import { keptFields } from "./status/keptFields.ts";
+import type { Terminal } from "./Terminal.ts";
 
 /** What `version --help` prints. */
 const versionHelp = `Show the versions of this program, of the webhook and of the agents.

@@ -8,12 +8,17 @@ import { version } from "../../lib/runtime/runProgram.ts";
 import { observe, type Observed } from "../cluster/observe.ts";
 import { type ClusterApi, clusterHelp, clusterOptions, openCluster } from "../cluster/openCluster.ts";
 import { type ClusterEvent, eventTime } from "../cluster/podEvents.ts";
-import { type Command, CommandError, type Terminal, UsageError } from "../Command.ts";
+import type { Command } from "../Command.ts";
+import { CommandError } from "../CommandError.ts";
 import { parseOptions } from "../parseOptions.ts";
 import { assessStatus } from "../status/assessStatus.ts";
-import { observeStatus, type StatusObservation } from "../status/observeStatus.ts";
+import { observeStatus } from "../status/observeStatus.ts";
 import { renderStatus } from "../status/renderStatus.ts";
-import { namesIn, nameReplacer, withoutSecrets } from "./redact.ts";
+import type { StatusObservation } from "../status/StatusObservation.ts";
+import type { Terminal } from "../Terminal.ts";
+import { UsageError } from "../UsageError.ts";
+import { namesIn } from "./namesIn.ts";
+import { nameReplacer, withoutSecrets } from "./redact.ts";
 import { tarArchive } from "./tarArchive.ts";
 
 /** What `bug-report --help` prints. */

@@ -1,7 +1,7 @@
 import { readRecord } from "../../lib/contract/readFields.ts";
 import { deployedVariables } from "../cluster/Installation.ts";
-import type { StatusObservation } from "../status/observeStatus.ts";
 import { readList } from "../status/readList.ts";
+import type { StatusObservation } from "../status/StatusObservation.ts";
 
 /** Where a text shows a host: in a URL, in an error of the resolver or of TLS, or with dots before a port. */
 const hostMentions = [

@@ -8,15 +8,12 @@ import { readPod } from "../../webhook/inject/readPod.ts";
 import { formatAmount } from "../../webhook/inject/resources/Amounts.ts";
 import { podDemand, type ResourceDemand } from "../../webhook/inject/resources/PodDemand.ts";
 import { countedBy, type ResourceQuota } from "../../webhook/inject/resources/ResourceQuota.ts";
-import {
-  chooseInstallation,
-  deployedSettings,
-  deployedVariables,
-  observeInstallations,
-} from "../cluster/Installation.ts";
-import { observe, observeLimits } from "../cluster/observe.ts";
+import { agentRefusedAction, findRefusal, withoutAgent } from "../cluster/dryRun.ts";
+import { chooseInstallation, deployedSettings, deployedVariables } from "../cluster/Installation.ts";
+import { observe } from "../cluster/observe.ts";
+import { observeInstallations } from "../cluster/observeInstallations.ts";
+import { observeLimits } from "../cluster/observeLimits.ts";
 import type { ClusterApi } from "../cluster/openCluster.ts";
-import { agentRefusedAction, findRefusal, withoutAgent } from "../explain/tryPod.ts";
 import { type Finding, notVisible } from "../Finding.ts";
 import { injectManifests } from "../inject/injectManifests.ts";
 

@@ -2,14 +2,16 @@ import { parseDuration } from "../../lib/contract/settings/settingKinds.ts";
 import { ApiError } from "../../lib/kube/ApiError.ts";
 import { systemClock } from "../../lib/runtime/Clock.ts";
 import { type Cluster, clusterHelp, clusterOptions, openCluster } from "../cluster/openCluster.ts";
-import { type Command, type Terminal, UsageError } from "../Command.ts";
-import { judge, verdictCodes } from "../Finding.ts";
+import type { Command } from "../Command.ts";
 import { readOutputFormat, renderData } from "../OutputFormat.ts";
 import { parseOptions } from "../parseOptions.ts";
 import { renderFindings } from "../renderFindings.ts";
 import { assessStatus } from "../status/assessStatus.ts";
 import { CoreSearch } from "../status/CoreSearch.ts";
 import { observeStatus } from "../status/observeStatus.ts";
+import type { Terminal } from "../Terminal.ts";
+import { UsageError } from "../UsageError.ts";
+import { judge, verdictCodes } from "../Verdict.ts";
 import { type Check, preChecks } from "./preChecks.ts";
 
 /** What `check --help` prints. */

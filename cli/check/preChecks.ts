@@ -11,8 +11,9 @@ import { findCautions } from "../../webhook/inject/cautions.ts";
 import { injectionVariables } from "../../webhook/inject/injectionSettings.ts";
 import { isValidator } from "../../webhook/inject/Pod.ts";
 import { readPod } from "../../webhook/inject/readPod.ts";
-import { deployedSettings, observeInstallations } from "../cluster/Installation.ts";
+import { deployedSettings } from "../cluster/Installation.ts";
 import { observe } from "../cluster/observe.ts";
+import { observeInstallations } from "../cluster/observeInstallations.ts";
 import { type Finding, notVisible } from "../Finding.ts";
 import { checkAdmission, type Site } from "./checkAdmission.ts";
 

@@ -5,7 +5,8 @@ import type { RequestOptions } from "node:https";
 import { text } from "node:stream/consumers";
 import type { Authenticator, Cluster } from "../../lib/kube/clientNode.ts";
 import type { Clock } from "../../lib/runtime/Clock.ts";
-import { CommandError, type Terminal } from "../Command.ts";
+import type { Terminal } from "../Terminal.ts";
+import { SignInError } from "./SignInError.ts";
 
 /** `users[].user.exec` of a kubeconfig (client.authentication.k8s.io/v1). */
 export interface ExecConfig {
@@ -32,9 +33,6 @@ interface ExecCredential {
     readonly clientKeyData?: string;
   };
 }
-
-/** The user can't sign in now; a later attempt may succeed. */
-export class SignInError extends CommandError {}
 
 /** Timeout in milliseconds for a non-interactive plugin: long enough to sign in with a browser. */
 const patience = 120_000;

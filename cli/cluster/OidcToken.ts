@@ -2,7 +2,7 @@ import type { RequestOptions } from "node:https";
 import type { Authenticator, User } from "../../lib/kube/clientNode.ts";
 import { readRecord, readText } from "../../lib/contract/readFields.ts";
 import type { Clock } from "../../lib/runtime/Clock.ts";
-import { SignInError } from "./ExecPlugin.ts";
+import { SignInError } from "./SignInError.ts";
 
 /** Seconds since 1970 at which a JWT expires (RFC 7519, exp); 0 if it can't be read. */
 function expiryOf(token: string): number {

@@ -1,7 +1,7 @@
 import * as tls from "node:tls";
 import type { Cluster as KubeconfigCluster } from "../../lib/kube/clientNode.ts";
 import { describeDropped } from "../../lib/kube/ObjectFilter.ts";
-import type { Terminal } from "../Command.ts";
+import type { Terminal } from "../Terminal.ts";
 import { visibleLine } from "../visibleText.ts";
 import { type ClientOptions, ClusterClient } from "./ClusterClient.ts";
 import { type ClusterAccess, type ClusterChoice, readKubeconfig } from "./readKubeconfig.ts";

@@ -1,7 +1,7 @@
 import { ApiError } from "../../lib/kube/ApiError.ts";
 import type { Clock } from "../../lib/runtime/Clock.ts";
-import { SignInError } from "../cluster/ExecPlugin.ts";
 import { Notifier } from "../../lib/runtime/Notifier.ts";
+import { SignInError } from "../cluster/SignInError.ts";
 import type { Fleet, Outage } from "../page/Fleet.ts";
 
 /** Receives updates for a page: a newer fleet or an outage. */

@@ -1,40 +1,20 @@
-import { spawn } from "node:child_process";
-import { once } from "node:events";
-import { platform } from "node:os";
 import { systemClock } from "../../lib/runtime/Clock.ts";
 import { exitCodes } from "../../lib/runtime/exitCodes.ts";
 import { clusterHelp, clusterOptions, openCluster } from "../cluster/openCluster.ts";
-import { type Command, CommandError, type Terminal, UsageError } from "../Command.ts";
+import type { Command } from "../Command.ts";
+import { CommandError } from "../CommandError.ts";
 import { parseOptions } from "../parseOptions.ts";
 import { planFleet } from "../report/planFleet.ts";
 import { pageAssets } from "../report/renderPage.ts";
 import { CoreSearch } from "../status/CoreSearch.ts";
 import { observeStatus } from "../status/observeStatus.ts";
+import type { Terminal } from "../Terminal.ts";
+import { UsageError } from "../UsageError.ts";
 import { visibleLine } from "../visibleText.ts";
 import { DashboardServer } from "./DashboardServer.ts";
 import { FleetWatch } from "./FleetWatch.ts";
 import { type PodName, observeStory } from "./observeStory.ts";
-
-const commands: Partial<Record<NodeJS.Platform, readonly [string, ...string[]]>> = {
-  darwin: ["open"],
-  win32: ["rundll32", "url.dll,FileProtocolHandler"],
-};
-
-/** Opens a URL in the user's browser. Resolves with false if the opener can't be started. */
-export async function openBrowser(
-  url: string,
-  { environment }: Pick<Terminal, "environment">,
-): Promise<boolean> {
-  const [program, ...args] = commands[platform()] ?? ["xdg-open"];
-  const opener = spawn(program, [...args, url], { env: { ...environment }, stdio: "ignore", detached: true });
-  opener.unref();
-  try {
-    await once(opener, "spawn");
-    return true;
-  } catch {
-    return false;
-  }
-}
+import { openBrowser } from "./openBrowser.ts";
 
 /** What `dashboard --help` prints. */
 const dashboardHelp = `Show the fleet in your browser, live: who is connected to whom, each validator, its log and Events.

@@ -1,28 +1,25 @@
-import { labels } from "../../lib/contract/names.ts";
-import { type Fields, readRecord } from "../../lib/contract/readFields.ts";
 import type { ClusterPod, KubeObject } from "../../lib/kube/KubeObject.ts";
 import { systemClock } from "../../lib/runtime/Clock.ts";
 import { exitCodes } from "../../lib/runtime/exitCodes.ts";
 import { observe } from "../cluster/observe.ts";
 import { type Cluster, clusterHelp, clusterOptions, openCluster } from "../cluster/openCluster.ts";
-import { type Command, type Terminal, UsageError } from "../Command.ts";
-import { isApart, judge, verdictCodes } from "../Finding.ts";
-import { readNamespaces } from "../inject/readLimits.ts";
-import {
-  describeUnknownTemplate,
-  findPodTemplates,
-  type FoundTemplates,
-} from "../manifest/findPodTemplates.ts";
-import { flattenLists, parseManifests } from "../manifest/parseManifests.ts";
+import type { Command } from "../Command.ts";
+import { isApart } from "../Finding.ts";
+import { describeUnknownTemplate, findPodTemplates } from "../manifest/findPodTemplates.ts";
 import { readOutputFormat, renderData } from "../OutputFormat.ts";
-import { parseOptions, type PodReference, readPodReference } from "../parseOptions.ts";
+import { parseOptions } from "../parseOptions.ts";
+import type { PodReference } from "../PodReference.ts";
 import { readInput } from "../readInput.ts";
 import { assessStatus } from "../status/assessStatus.ts";
 import { observeStatus } from "../status/observeStatus.ts";
+import type { Terminal } from "../Terminal.ts";
+import { judge, verdictCodes } from "../Verdict.ts";
 import { visibleLine } from "../visibleText.ts";
 import { explainPod } from "./explainPod.ts";
-import { findPodsOf, readWorkloadReference, type WorkloadReference } from "./findWorkload.ts";
+import { findPodsOf, type WorkloadReference } from "./findWorkload.ts";
 import { observePods, type PodSubject } from "./observePods.ts";
+import { type Question, readQuestion } from "./Question.ts";
+import { readSubjects } from "./readSubjects.ts";
 import { type Explanation, renderExplanations } from "./renderExplanation.ts";
 import { tryPod } from "./tryPod.ts";
 import { withPeering } from "./withPeering.ts";
@@ -60,35 +57,6 @@ const options = {
   output: { type: "string", short: "o" },
 } as const;
 
-type Question =
-  | { readonly pod: PodReference }
-  | { readonly file: string }
-  /** `otherwise` is the other way to read the same words, as NAMESPACE/POD. */
-  | { readonly workload: WorkloadReference; readonly otherwise: PodReference | undefined };
-
-function readName(text: string, namespace: string | undefined): Question {
-  const workload = readWorkloadReference(text);
-  if (!workload) return { pod: readPodReference(text, namespace) };
-  const { kind, name } = workload;
-  if (kind === "Pod") return { pod: readPodReference(name, namespace) };
-  const [before = ""] = text.split("/");
-  const mayBeNamespace = /^[a-z]+$/.test(before) && (namespace ?? before) === before;
-  return { workload, otherwise: mayBeNamespace ? { namespace: before, name } : undefined };
-}
-
-function readQuestion(
-  positionals: readonly string[],
-  { filename: file, namespace }: { readonly filename?: string; readonly namespace?: string },
-): Question {
-  // kubectl also takes KIND NAME.
-  const joined = positionals.join("/");
-  const [pod, ...others] = readWorkloadReference(joined) ? [joined] : positionals;
-  if (others.length > 0) throw new UsageError(`${others.join(" ")}: specify only one pod`);
-  if (pod !== undefined && file === undefined) return readName(pod, namespace);
-  if (pod === undefined && file !== undefined) return { file };
-  throw new UsageError("give either a pod's name or -f FILE");
-}
-
 function liveSubject(live: ClusterPod): PodSubject {
   const { namespace = "default", name = "" } = live.metadata;
   return { kind: "Pod", namespaceName: namespace, name, pod: live, live };
@@ -125,60 +93,6 @@ async function explainLive(
   const [explanation] = await explainSubjects(cluster, [liveSubject(live)]);
   if (!explanation) throw new Error("reading the pod returned no result");
   return explanation;
-}
-
-interface ReadSubjects {
-  readonly subjects: readonly PodSubject[];
-  /** Objects that have a pod template in a place that this program does not know. */
-  readonly unknown: FoundTemplates["unknown"];
-}
-
-/** The pod that the operator creates for a StellarNode, with only the fields that the webhook's rules use. */
-function operatorPod(node: Fields, fallback: string): PodSubject {
-  const { name, namespace } = readRecord(node["metadata"]) ?? {};
-  const { nodeType, resources } = readRecord(node["spec"]) ?? {};
-  return {
-    kind: "StellarNode",
-    name: typeof name === "string" ? name : "(no name)",
-    namespaceName: typeof namespace === "string" ? namespace : fallback,
-    pod: {
-      metadata: { labels: { [labels.nodeType]: nodeType } },
-      spec: { containers: [{ name: "stellar-node", ...(readRecord(resources) && { resources }) }] },
-    },
-  };
-}
-
-function isStellarNode({ apiVersion, kind }: Fields): boolean {
-  return kind === "StellarNode" && String(apiVersion).startsWith("stellar.org/");
-}
-
-/**
- * The pods that the manifests would create, including StellarNode pods, with the namespace labels from the same
- * manifests. `fallback` is the default namespace. @throws CommandError
- */
-function readSubjects(source: string, text: string, fallback: string): ReadSubjects {
-  const documents = parseManifests(source, text).map(({ document }) => document?.value);
-  const objects = flattenLists(documents);
-  const found = documents.map((document) => findPodTemplates(document));
-  const namespaces = readNamespaces(objects);
-  const templates = found.flatMap((one) => one.templates);
-  const subjects: readonly PodSubject[] = [
-    ...templates.map(({ kind, name, namespace = fallback, pod, claims }) => ({
-      kind,
-      namespaceName: namespace,
-      name,
-      pod,
-      claims,
-    })),
-    ...objects.filter(isStellarNode).map((node) => operatorPod(node, fallback)),
-  ];
-  return {
-    subjects: subjects.map((subject) => {
-      const namespaceLabels = namespaces.get(subject.namespaceName);
-      return namespaceLabels ? { ...subject, namespaceLabels } : subject;
-    }),
-    unknown: found.flatMap((one) => one.unknown),
-  };
 }
 
 /** A workload's pods. If some are missing, its template comes first: it may show why. */

@@ -5,14 +5,15 @@ import { planInjection } from "../../webhook/inject/planInjection.ts";
 import { readPod } from "../../webhook/inject/readPod.ts";
 import { planPolicyInjection } from "../../webhook/policy/planPolicyInjection.ts";
 import { type NamespaceLimits, withoutUsage } from "../../webhook/inject/resources/findObstacles.ts";
+import { describeSelector } from "../cluster/describeSelector.ts";
 import {
   chooseInstallation,
   deployedSettings,
-  describeSelector,
   injectsByPolicyAlone,
   type Installation,
 } from "../cluster/Installation.ts";
-import { installationFindings, sideBySideFindings } from "../cluster/installationFindings.ts";
+import { installationFindings } from "../cluster/installationFindings.ts";
+import { sideBySideFindings } from "../cluster/sideBySideFindings.ts";
 import { type Finding, notVisible, sortFindings } from "../Finding.ts";
 import { historyFinding } from "./historyFinding.ts";
 import { injectedFindings, readInjectedAgent } from "./injectedFindings.ts";

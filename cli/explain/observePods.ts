@@ -1,7 +1,9 @@
 import type { ClusterPod, KubeObject } from "../../lib/kube/KubeObject.ts";
 import type { NamespaceLimits } from "../../webhook/inject/resources/findObstacles.ts";
-import { type Installation, observeInstallations } from "../cluster/Installation.ts";
-import { observe, type Observed, observeLimits } from "../cluster/observe.ts";
+import type { Installation } from "../cluster/Installation.ts";
+import { observe, type Observed } from "../cluster/observe.ts";
+import { observeInstallations } from "../cluster/observeInstallations.ts";
+import { observeLimits } from "../cluster/observeLimits.ts";
 import type { ClusterApi } from "../cluster/openCluster.ts";
 
 export interface PodSubject {

@@ -1,4 +1,5 @@
-import type { Finding, FindingCode } from "../Finding.ts";
+import type { Finding } from "../Finding.ts";
+import type { FindingCode } from "../findingCodes.ts";
 import { renderFindings } from "../renderFindings.ts";
 import { visibleLine } from "../visibleText.ts";
 

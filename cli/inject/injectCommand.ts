@@ -8,9 +8,12 @@ import {
 } from "../../webhook/inject/injectionSettings.ts";
 import { describeSlip, saneAmounts, slipConsequence } from "../../webhook/inject/resources/saneAmounts.ts";
 import { clusterHelp, clusterOptions } from "../cluster/openCluster.ts";
-import { type Command, CommandError, type Terminal, UsageError } from "../Command.ts";
+import type { Command } from "../Command.ts";
+import { CommandError } from "../CommandError.ts";
 import { parseOptions } from "../parseOptions.ts";
 import { readInput } from "../readInput.ts";
+import type { Terminal } from "../Terminal.ts";
+import { UsageError } from "../UsageError.ts";
 import { visibleLine } from "../visibleText.ts";
 import { describeReport, injectManifests } from "./injectManifests.ts";
 import { readClusterLimits } from "./readLimits.ts";

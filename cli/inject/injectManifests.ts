@@ -4,12 +4,13 @@ import type { InjectionSettings } from "../../webhook/inject/injectionSettings.t
 import { planInjection } from "../../webhook/inject/planInjection.ts";
 import { wantsAgent } from "../../webhook/inject/Pod.ts";
 import type { NamespaceLimits } from "../../webhook/inject/resources/findObstacles.ts";
-import { CommandError } from "../Command.ts";
+import { CommandError } from "../CommandError.ts";
 import { editDocument, readAddition } from "../manifest/editDocument.ts";
 import { describeUnknownTemplate, findPodTemplates, type PodTemplate } from "../manifest/findPodTemplates.ts";
 import { type ManifestPart, flattenLists, parseManifests } from "../manifest/parseManifests.ts";
+import { readNamespaces } from "../manifest/readNamespaces.ts";
 import { QuotaShares } from "./QuotaShares.ts";
-import { type ClusterLimits, readLimits, readNamespaces } from "./readLimits.ts";
+import { type ClusterLimits, readLimits } from "./readLimits.ts";
 
 /** The outcome for one pod of a manifest. */
 export interface InjectionReport {

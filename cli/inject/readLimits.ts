@@ -4,12 +4,14 @@ import type { KubeObject } from "../../lib/kube/KubeObject.ts";
 import type { NamespaceLimits } from "../../webhook/inject/resources/findObstacles.ts";
 import { type LimitRange, readLimitRange } from "../../webhook/inject/resources/LimitRange.ts";
 import { readResourceQuota, type ResourceQuota } from "../../webhook/inject/resources/ResourceQuota.ts";
-import { observe, observeLimits } from "../cluster/observe.ts";
+import { observe } from "../cluster/observe.ts";
+import { observeLimits } from "../cluster/observeLimits.ts";
 import { type ClusterApi, openCluster } from "../cluster/openCluster.ts";
 import type { ClusterChoice } from "../cluster/readKubeconfig.ts";
-import { CommandError, type Terminal } from "../Command.ts";
+import { CommandError } from "../CommandError.ts";
 import { findPodTemplates, type PodTemplate } from "../manifest/findPodTemplates.ts";
 import { parseManifests } from "../manifest/parseManifests.ts";
+import type { Terminal } from "../Terminal.ts";
 
 /** Groups the LimitRanges and ResourceQuotas in `objects` by namespace. `fallback` is the default namespace. */
 export function readLimits(
@@ -27,21 +29,6 @@ export function readLimits(
     limits.set(name, found);
   }
   return limits;
-}
-
-type Labels = Readonly<Record<string, string>>;
-
-/** The labels of each Namespace in `objects`, by name. */
-export function readNamespaces(
-  objects: readonly Readonly<Record<string, unknown>>[],
-): ReadonlyMap<string, Labels> {
-  const namespaces = new Map<string, Labels>();
-  for (const { kind, apiVersion, metadata } of objects) {
-    const { name, labels } = readRecord(metadata) ?? {};
-    if (kind === "Namespace" && apiVersion === "v1" && typeof name === "string")
-      namespaces.set(name, (readRecord(labels) ?? {}) as Labels);
-  }
-  return namespaces;
 }
 
 /** The cluster state that affects the pods of a stream. */

@@ -7,11 +7,15 @@ import { clusterName, duration, namespaceName } from "../../lib/contract/setting
 import type { CallOptions } from "../../lib/kube/KubeApi.ts";
 import type { ConfigMap } from "../../lib/kube/KubeObject.ts";
 import type { ClusterClient } from "../cluster/ClusterClient.ts";
-import { deployedSettings, observeInstallations } from "../cluster/Installation.ts";
+import { deployedSettings } from "../cluster/Installation.ts";
 import { observe } from "../cluster/observe.ts";
+import { observeInstallations } from "../cluster/observeInstallations.ts";
 import { clusterHelp, clusterOptions, openCluster } from "../cluster/openCluster.ts";
-import { type Command, CommandError, type Terminal, UsageError } from "../Command.ts";
+import type { Command } from "../Command.ts";
+import { CommandError } from "../CommandError.ts";
 import { parseOptions } from "../parseOptions.ts";
+import type { Terminal } from "../Terminal.ts";
+import { UsageError } from "../UsageError.ts";
 import { LinkAccount } from "./LinkAccount.ts";
 import { renderLink } from "./linkReader.ts";
 

@@ -1,11 +1,12 @@
-import { type Finding, type FindingCode, findingCodes } from "../Finding.ts";
+import type { Finding } from "../Finding.ts";
+import { type FindingCode, findingCodes } from "../findingCodes.ts";
+import { learnMore } from "../findingPages.ts";
 import { type FindingKind, type Fleet, isTroubled, type Network, type Place } from "../page/Fleet.ts";
-import { learnMore } from "../renderFindings.ts";
 import { assessStatus } from "../status/assessStatus.ts";
-import type { StatusObservation } from "../status/observeStatus.ts";
 import { readList } from "../status/readList.ts";
 import { namespaceRows } from "../status/renderStatus.ts";
 import type { Status } from "../status/Status.ts";
+import type { StatusObservation } from "../status/StatusObservation.ts";
 import { installationFacts } from "./installationFacts.ts";
 import { planNetworks } from "./planNetworks.ts";
 

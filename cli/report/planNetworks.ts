@@ -1,12 +1,13 @@
 import { publicNetwork } from "../../lib/contract/networks.ts";
 import { type Peer, podsOfNode } from "../../lib/contract/Peer.ts";
 import { seenItems } from "../cluster/observe.ts";
-import { type FindingCode, isApart } from "../Finding.ts";
+import { isApart } from "../Finding.ts";
+import type { FindingCode } from "../findingCodes.ts";
 import type { Link, Network, Validator, ValidatorState } from "../page/Fleet.ts";
-import type { StatusObservation, StellarNode } from "../status/observeStatus.ts";
 import { describeCore, describeQuorum } from "../status/plainWords.ts";
 import type { AgentReport } from "../status/readAgentReport.ts";
 import type { AgentStatus, Status } from "../status/Status.ts";
+import type { StatusObservation, StellarNode } from "../status/StatusObservation.ts";
 import { validatorFacts } from "./validatorFacts.ts";
 
 type Named = Pick<Peer, "cluster" | "namespace" | "name">;

@@ -1,21 +1,8 @@
 import { describeNetwork, drawLegend, drawNetwork } from "../page/drawNetwork.ts";
 import type { Network } from "../page/Fleet.ts";
 import { type Content, type Markup, markup } from "../page/Markup.ts";
-import { visibleLine } from "../visibleText.ts";
+import { escapeXml } from "./escapeXml.ts";
 import type { PageAssets } from "./renderPage.ts";
-
-const entities: Readonly<Record<string, string>> = {
-  "&": "&amp;",
-  "<": "&lt;",
-  ">": "&gt;",
-  '"': "&quot;",
-  "'": "&#39;",
-};
-
-/** Escapes text for an XML or HTML element or quoted attribute, and makes control characters visible. */
-export function escapeXml(text: string): string {
-  return visibleLine(text).replaceAll(/[&<>"']/g, (character) => entities[character] ?? character);
-}
 
 const margin = 20;
 const titleHeight = 50;

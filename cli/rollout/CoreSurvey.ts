@@ -2,9 +2,10 @@ import { ApiError } from "../../lib/kube/ApiError.ts";
 import { type ClusterPod, objectKey } from "../../lib/kube/KubeObject.ts";
 import type { CorePorts } from "../../webhook/inject/corePorts.ts";
 import { mayShareNetwork } from "../../webhook/provision/survey/podHealth.ts";
+import { adminPort, describeDown } from "./coreContainer.ts";
 import { type CoreReport, isBooting, isClosing, readCoreReport, reportPaths } from "./CoreReport.ts";
 import type { RolloutContext } from "./RolloutApi.ts";
-import { adminPort, describeDown, listValidators } from "./validatorPods.ts";
+import { listValidators } from "./validatorPods.ts";
 
 /** `down`: Kubernetes says that Core does not run. `unknown`: it may run, but can't be asked. */
 export type CoreState =

@@ -2,15 +2,13 @@ import { ApiError } from "../../lib/kube/ApiError.ts";
 import type { ClusterPod } from "../../lib/kube/KubeObject.ts";
 import { hasEnded } from "../../webhook/inject/Pod.ts";
 import { describeEviction, type Eviction, replacementsOf } from "../../webhook/provision/survey/Eviction.ts";
-import { observeInstallations } from "../cluster/Installation.ts";
+import { observeInstallations } from "../cluster/observeInstallations.ts";
+import { isInjected } from "../cluster/podContainers.ts";
 import { findValidatorObstacle } from "../cluster/podObstacles.ts";
-import { CommandError } from "../Command.ts";
-import { isInjected } from "../status/observeAgents.ts";
+import { CommandError } from "../CommandError.ts";
 import type { CoreSurvey, Survey, Validator } from "./CoreSurvey.ts";
 import {
   decideRestart,
-  findUnreadyPredecessor,
-  inRestartOrder,
   isUp,
   neighborsOf,
   type RestartDecision,
@@ -20,6 +18,7 @@ import {
 import { decideReturn } from "./decideReturn.ts";
 import { observeOwner } from "./observeOwner.ts";
 import type { RestartStep } from "./planRollout.ts";
+import { findUnreadyPredecessor, inRestartOrder } from "./restartOrder.ts";
 import type { RolloutContext } from "./RolloutApi.ts";
 import { askAgent } from "./upgradeInPlace.ts";
 import { type Check, waitFor } from "./waitFor.ts";

@@ -1,4 +1,4 @@
-import { CommandError } from "../Command.ts";
+import { CommandError } from "../CommandError.ts";
 import type { Step } from "./planRollout.ts";
 import type { RestartOptions } from "./Restarter.ts";
 import type { RolloutContext } from "./RolloutApi.ts";

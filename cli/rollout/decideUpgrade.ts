@@ -3,7 +3,7 @@ import type { ClusterPod } from "../../lib/kube/KubeObject.ts";
 import { readAgentOptions } from "../../webhook/inject/agentOptions.ts";
 import { describeOutdatedAgent } from "../../webhook/inject/describeOutdatedAgent.ts";
 import type { InjectionSettings } from "../../webhook/inject/injectionSettings.ts";
-import { agentOf } from "./validatorPods.ts";
+import { agentOf } from "../cluster/podContainers.ts";
 
 /** What an upgrade in place writes to a pod. */
 export interface Upgrade {

@@ -1,7 +1,7 @@
+import type { ContainerStatus } from "../cluster/podContainers.ts";
 import { pullFailures } from "../cluster/podObstacles.ts";
 import { describeCore } from "../status/plainWords.ts";
 import type { AgentReport } from "../status/readAgentReport.ts";
-import type { ContainerStatus } from "./validatorPods.ts";
 
 /** Why a new agent's container will not come up. `before` is its status at the moment of the change. */
 export function findAgentFailure(

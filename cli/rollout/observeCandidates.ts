@@ -1,13 +1,9 @@
 import type { ClusterPod, KubeObject } from "../../lib/kube/KubeObject.ts";
 import type { NamespaceLimits } from "../../webhook/inject/resources/findObstacles.ts";
-import {
-  chooseInstallation,
-  deployedSettings,
-  type Installation,
-  observeInstallations,
-} from "../cluster/Installation.ts";
-import { observeLimits } from "../cluster/observe.ts";
-import { CommandError } from "../Command.ts";
+import { chooseInstallation, deployedSettings, type Installation } from "../cluster/Installation.ts";
+import { observeInstallations } from "../cluster/observeInstallations.ts";
+import { observeLimits } from "../cluster/observeLimits.ts";
+import { CommandError } from "../CommandError.ts";
 import { observeOwner, type Owner } from "./observeOwner.ts";
 import type { RolloutContext } from "./RolloutApi.ts";
 import { listValidators, type PodScope } from "./validatorPods.ts";

@@ -6,10 +6,10 @@ import { planInjection } from "../../webhook/inject/planInjection.ts";
 import { hasEnded } from "../../webhook/inject/Pod.ts";
 import { withoutUsage } from "../../webhook/inject/resources/findObstacles.ts";
 import { deployedSettings } from "../cluster/Installation.ts";
-import { isInjected } from "../status/observeAgents.ts";
+import { agentOf, isInjected } from "../cluster/podContainers.ts";
 import { decideUpgrade, type Upgrade } from "./decideUpgrade.ts";
 import type { Candidate } from "./observeCandidates.ts";
-import { agentOf, hasValidatorLabels } from "./validatorPods.ts";
+import { hasValidatorLabels } from "./validatorPods.ts";
 
 interface StepBase {
   /** `namespace/pod`. */

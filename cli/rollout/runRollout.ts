@@ -2,17 +2,19 @@ import { names } from "../../lib/contract/names.ts";
 import { ApiError } from "../../lib/kube/ApiError.ts";
 import { type ClusterPod, objectKey } from "../../lib/kube/KubeObject.ts";
 import { deployedSettings } from "../cluster/Installation.ts";
-import { CommandError } from "../Command.ts";
+import { agentOf, statusOf } from "../cluster/podContainers.ts";
+import { CommandError } from "../CommandError.ts";
 import { checkRights } from "./checkRights.ts";
 import { CoreSurvey, type Survey } from "./CoreSurvey.ts";
-import { decideRestart, inRestartOrder } from "./decideRestart.ts";
+import { decideRestart } from "./decideRestart.ts";
 import { type Candidate, observeCandidates } from "./observeCandidates.ts";
 import { type PlanOptions, planRollout, type RestartStep, type Step } from "./planRollout.ts";
 import { describeBudget, Restarter, type RestartOptions } from "./Restarter.ts";
+import { inRestartOrder } from "./restartOrder.ts";
 import type { RolloutContext } from "./RolloutApi.ts";
 import { countPods, type PodReport, renderPlan, type RolloutReport } from "./RolloutReport.ts";
 import { upgradeInPlace } from "./upgradeInPlace.ts";
-import { agentOf, type PodScope, statusOf } from "./validatorPods.ts";
+import type { PodScope } from "./validatorPods.ts";
 import { withRolloutLease } from "./withRolloutLease.ts";
 
 export interface RolloutOptions extends PlanOptions, PodScope, RestartOptions {

@@ -1,14 +1,14 @@
 import { annotations, names } from "../../lib/contract/names.ts";
 import { type ClusterPod, objectKey } from "../../lib/kube/KubeObject.ts";
 import { observe } from "../cluster/observe.ts";
-import { CommandError } from "../Command.ts";
+import { agentOf, statusOf } from "../cluster/podContainers.ts";
+import { CommandError } from "../CommandError.ts";
 import { type AgentAnswer, observeAgents } from "../status/observeAgents.ts";
 import { describeCore } from "../status/plainWords.ts";
 import type { AgentReport } from "../status/readAgentReport.ts";
 import { findAgentFailure, findRegression } from "./judgeAgent.ts";
 import type { UpgradeStep } from "./planRollout.ts";
 import type { RolloutContext } from "./RolloutApi.ts";
-import { agentOf, statusOf } from "./validatorPods.ts";
 import { type Check, waitFor } from "./waitFor.ts";
 
 /** Milliseconds for the kubelet to pull an image and for the agent to become as well as the old one. */

@@ -1,5 +1,5 @@
 import { ApiError } from "../../lib/kube/ApiError.ts";
-import { CommandError } from "../Command.ts";
+import { CommandError } from "../CommandError.ts";
 import type { RolloutContext } from "./RolloutApi.ts";
 
 /** The result of one check: what was awaited, or why the wait goes on. */

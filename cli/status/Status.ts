@@ -1,5 +1,6 @@
-import type { Finding, Verdict } from "../Finding.ts";
+import type { Finding } from "../Finding.ts";
 import type { LinkStatus } from "../../lib/contract/status/LinkStatus.ts";
+import type { Verdict } from "../Verdict.ts";
 import type { PreferredKeys } from "./preferredKeys.ts";
 import type { AgentReport } from "./readAgentReport.ts";
 

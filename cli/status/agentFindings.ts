@@ -7,14 +7,15 @@ import { objectKey } from "../../lib/kube/KubeObject.ts";
 import { changedSettings } from "../../webhook/inject/changedSettings.ts";
 import { isOperatorsHelper } from "../../webhook/provision/survey/unlistedPods.ts";
 import { seenItems } from "../cluster/observe.ts";
+import { agentVariable } from "../cluster/podContainers.ts";
 import { type Finding, notVisible } from "../Finding.ts";
 import { formerAgentFindings } from "./formerAgents.ts";
-import { type AgentAnswer, agentVariable } from "./observeAgents.ts";
+import type { AgentAnswer } from "./observeAgents.ts";
 import { describeSource } from "./plainWords.ts";
 import type { AgentReport } from "./readAgentReport.ts";
 import { isEveryMissingRefused, refusalFindings } from "./refusalFindings.ts";
 import type { AgentStatus } from "./Status.ts";
-import type { StatusObservation } from "./observeStatus.ts";
+import type { StatusObservation } from "./StatusObservation.ts";
 
 type AnsweringAgent = Extract<AgentStatus, { answers: true }>;
 

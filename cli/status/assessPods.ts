@@ -3,12 +3,12 @@ import { type ClusterPod, objectKey } from "../../lib/kube/KubeObject.ts";
 import { hasEnded } from "../../webhook/inject/Pod.ts";
 import { isListedBy } from "../../webhook/provision/survey/unlistedPods.ts";
 import { seenItems } from "../cluster/observe.ts";
+import { isInjected } from "../cluster/podContainers.ts";
 import { findValidatorObstacle } from "../cluster/podObstacles.ts";
 import { labelFindings } from "./labelFindings.ts";
-import { isInjected } from "./observeAgents.ts";
-import type { StatusObservation } from "./observeStatus.ts";
 import { peeringFindings } from "./peeringFindings.ts";
 import { restartFindings } from "./restartFindings.ts";
+import type { StatusObservation } from "./StatusObservation.ts";
 import { type UnlistedValidators, unlistedValidators } from "./unlistedValidators.ts";
 
 interface AssessedPods extends UnlistedValidators {

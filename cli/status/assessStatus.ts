@@ -1,18 +1,20 @@
-import { type Finding, isApart, judge, sortFindings } from "../Finding.ts";
+import { sideBySideFindings } from "../cluster/sideBySideFindings.ts";
+import { type Finding, isApart, sortFindings } from "../Finding.ts";
 import type { Installation } from "../cluster/Installation.ts";
-import { installationFindings, sideBySideFindings } from "../cluster/installationFindings.ts";
+import { installationFindings } from "../cluster/installationFindings.ts";
 import { linkFindings } from "../link/observeLinks.ts";
+import { judge } from "../Verdict.ts";
 import type { AgentStatus, Status, StatusPart, WebhookStatus } from "./Status.ts";
 import { agentFindings } from "./agentFindings.ts";
 import { assessPods } from "./assessPods.ts";
 import { withPublishedRevision } from "./deprecated.ts";
 import { namespaceFindings, namespaceStatuses, servedByOthers } from "./namespaceStatuses.ts";
-import type { StatusObservation } from "./observeStatus.ts";
 import { reportsOf } from "./peeringFindings.ts";
 import { preferredKeys } from "./preferredKeys.ts";
 import { provisioningFindings } from "./provisioning.ts";
 import { leadingPod, readLeader } from "./readLeader.ts";
 import { readList } from "./readList.ts";
+import type { StatusObservation } from "./StatusObservation.ts";
 
 /** Each injected pod with its agent's report, sorted by namespace and name. */
 export function agentStatuses(observation: StatusObservation): readonly AgentStatus[] {

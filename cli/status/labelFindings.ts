@@ -1,14 +1,15 @@
 /** The two labels that a new user may forget or misspell: the namespace's and the pod's. */
 import { labels } from "../../lib/contract/names.ts";
-import { type ClusterPod, type KubeObject, objectKey } from "../../lib/kube/KubeObject.ts";
+import { type ClusterPod, objectKey } from "../../lib/kube/KubeObject.ts";
 import { matchesSelector } from "../../lib/kube/matchesSelector.ts";
 import { hasEnded, injectionLabel, isValidator } from "../../webhook/inject/Pod.ts";
-import { describeSelector } from "../cluster/Installation.ts";
+import { describeSelector } from "../cluster/describeSelector.ts";
 import { seenItems } from "../cluster/observe.ts";
 import { nextSteps } from "../explain/nextSteps.ts";
 import type { Finding } from "../Finding.ts";
 import { looksLikeCore } from "./looksLikeCore.ts";
-import type { StatusObservation } from "./observeStatus.ts";
+import type { StatusObservation } from "./StatusObservation.ts";
+import { workloadOf } from "./workloadOf.ts";
 
 /** The labels of a namespace, as far as they matter: one that lacks ours is not read. */
 export function labelsOfNamespace(
@@ -16,16 +17,6 @@ export function labelsOfNamespace(
   name: string,
 ): Readonly<Record<string, string>> {
   return seenItems(namespaces).find(({ metadata }) => metadata.name === name)?.metadata.labels ?? {};
-}
-
-/** The workload whose template a pod is made from. A ReplicaSet's name is its Deployment's and the template's hash. */
-export function workloadOf({
-  metadata,
-}: KubeObject): { readonly kind: string; readonly name: string } | undefined {
-  const owner = metadata.ownerReferences?.find(({ controller }) => controller === true);
-  const hash = metadata.labels?.["pod-template-hash"];
-  if (owner?.kind !== "ReplicaSet" || hash === undefined) return owner;
-  return { kind: "Deployment", name: owner.name.replace(`-${hash}`, "") };
 }
 
 function labelStep(pod: ClusterPod): string {

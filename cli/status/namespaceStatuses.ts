@@ -2,11 +2,11 @@ import { isDeepStrictEqual } from "node:util";
 import { configMapKeys, labels } from "../../lib/contract/names.ts";
 import type { ConfigMap } from "../../lib/kube/KubeObject.ts";
 import { chooseInstallation, deployedSettings, type Installation } from "../cluster/Installation.ts";
+import { isInjected } from "../cluster/podContainers.ts";
 import { type Finding, notVisible } from "../Finding.ts";
 import type { NamespaceStatus } from "./Status.ts";
-import { isInjected } from "./observeAgents.ts";
-import type { StatusObservation } from "./observeStatus.ts";
 import { isBare } from "./restartFindings.ts";
+import type { StatusObservation } from "./StatusObservation.ts";
 
 function copyStatus(
   observation: StatusObservation,

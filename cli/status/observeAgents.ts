@@ -1,29 +1,16 @@
-import type { V1Container, V1EnvVar } from "@kubernetes/client-node";
 import validateStatus from "../../lib/contract/status/agentStatus.schema.generated.js";
 import { agentVariables } from "../../lib/contract/settings/agentVariables.ts";
-import { annotations, labels, names } from "../../lib/contract/names.ts";
-import { readList, readName, readRecord, readText } from "../../lib/contract/readFields.ts";
+import { annotations } from "../../lib/contract/names.ts";
+import { readName, readRecord } from "../../lib/contract/readFields.ts";
 import { ApiError } from "../../lib/kube/ApiError.ts";
-import type { ClusterPod, KubeObject } from "../../lib/kube/KubeObject.ts";
+import type { ClusterPod } from "../../lib/kube/KubeObject.ts";
 import { injectionVariables } from "../../webhook/inject/injectionSettings.ts";
 import { hasEnded } from "../../webhook/inject/Pod.ts";
 import type { ClusterApi } from "../cluster/openCluster.ts";
+import { agentVariable, isInjected } from "../cluster/podContainers.ts";
+import { longestText } from "./boundedText.ts";
 import { isFormerStatus } from "./formerAgents.ts";
 import { type AgentReport, readAgentReport } from "./readAgentReport.ts";
-import { longestText } from "./readPeering.ts";
-
-/** Whether a pod has an agent, according to its labels. */
-export function isInjected({ metadata }: KubeObject): boolean {
-  return metadata.labels?.[labels.injected] === "true";
-}
-
-/** A variable in the environment of a pod's agent. */
-export function agentVariable({ spec }: ClusterPod, variable: string): string | undefined {
-  const containers = [...(spec?.containers ?? []), ...(spec?.initContainers ?? [])];
-  const agent = readRecord<V1Container>(containers.find(({ name }) => name === names.container));
-  const variables = readList(agent?.env).map((entry) => readRecord<V1EnvVar>(entry));
-  return readText(variables.find((entry) => entry?.name === variable)?.value);
-}
 
 /** Reads the agent's port from its environment. With host networking or in a mesh, no probe names the port. */
 function agentPort(pod: ClusterPod): number {

@@ -5,67 +5,17 @@ import type { Collection, ListOptions } from "../../lib/kube/KubeApi.ts";
 import type { DroppedObject } from "../../lib/kube/ObjectFilter.ts";
 import type { Clock } from "../../lib/runtime/Clock.ts";
 import type { ClusterPod, ConfigMap, KubeObject } from "../../lib/kube/KubeObject.ts";
-import type { InjectionSettings } from "../../webhook/inject/injectionSettings.ts";
-import type { ProvisionError } from "../../lib/contract/status/ProvisionError.ts";
-import type { LinkStatus } from "../../lib/contract/status/LinkStatus.ts";
-import {
-  chooseInstallation,
-  deployedSettings,
-  type Installation,
-  observeInstallations,
-} from "../cluster/Installation.ts";
+import { chooseInstallation, deployedSettings } from "../cluster/Installation.ts";
 import { observe, type Observed } from "../cluster/observe.ts";
+import { observeInstallations } from "../cluster/observeInstallations.ts";
 import type { ClusterApi } from "../cluster/openCluster.ts";
 import { observeLinks } from "../link/observeLinks.ts";
 import { CoreSearch } from "./CoreSearch.ts";
 import { keptFields } from "./keptFields.ts";
-import { type AgentAnswer, observeAgents } from "./observeAgents.ts";
+import { observeAgents } from "./observeAgents.ts";
 import { observeProvisioning } from "./provisioning.ts";
-
-/** The parts of a StellarNode (stellar.org/v1alpha1) that are read here. */
-export interface StellarNode extends KubeObject {
-  readonly spec?: { readonly network?: unknown; readonly nodeType?: unknown; readonly suspended?: unknown };
-}
-
-/** Everything needed to compute a status. */
-export interface StatusObservation {
-  /** Milliseconds since 1970. */
-  readonly now: number;
-  /** Where the list and the Lease are. */
-  readonly peersNamespace: string;
-  readonly peersConfigMap: string;
-  readonly peersLease: string;
-  readonly discoverySource: "auto" | "stellarnodes" | "endpointslices";
-  /** The settings for new pods. Version and image are `unknown` if they can't be read. */
-  readonly settings: InjectionSettings;
-  /** Absent: all namespaces. */
-  readonly onlyNamespace?: string;
-  readonly installations: Observed<readonly Installation[]>;
-  readonly list: Observed<ConfigMap>;
-  readonly lease: Observed<Lease>;
-  /** The Lease was renewed between two reads, regardless of clock skew. */
-  readonly isLeaseRenewed?: boolean;
-  /** `absent`: the resource is not served. */
-  readonly stellarNodes: Observed<readonly StellarNode[]>;
-  /** The EndpointSlices that agents use without StellarNodes. */
-  readonly endpointSlices: Observed<readonly KubeObject[]>;
-  /** The namespaces with our label, whatever its value, or the requested namespace. */
-  readonly namespaces: Observed<readonly KubeObject[]>;
-  /** ConfigMaps with the list's name, in any namespace. */
-  readonly copies: Observed<readonly ConfigMap[]>;
-  /** Pods that are validators, request an agent or have one. */
-  readonly pods: Observed<readonly ClusterPod[]>;
-  /** Pods that look like Core and have none of our labels. Absent if nobody searched. */
-  readonly unlabeledPods?: Observed<readonly ClusterPod[]>;
-  /** The responses of these pods' agents, by `namespace/pod`. */
-  readonly agents: ReadonlyMap<string, AgentAnswer>;
-  /** `absent`: the release follows no other clusters. */
-  readonly links: Observed<readonly LinkStatus[]>;
-  /** What the provisioner can't read or write, as far as it could be asked. */
-  readonly provisioning?: readonly ProvisionError[];
-  /** Objects that were left out for their size. */
-  readonly skipped?: readonly DroppedObject[];
-}
+import { readRenewal } from "./readRenewal.ts";
+import type { StatusObservation, StellarNode } from "./StatusObservation.ts";
 
 interface StatusQuestion {
   readonly clock: Pick<Clock, "now" | "sleep">;
@@ -218,20 +168,4 @@ export async function observeStatus(api: ClusterApi, question: StatusQuestion): 
     provisioning: await observeProvisioning(api, installation, signal),
     skipped: reader.skipped,
   };
-}
-
-/** client-go's default in seconds, used if the Lease sets no duration. */
-const usualDuration = 15;
-
-interface Renewal {
-  /** Negative if it is in the future; NaN if there was none. */
-  readonly secondsAgo: number;
-  /** Also false if the time is more than one Lease duration ahead: such a time is wrong and would never expire. */
-  readonly isRecent: boolean;
-}
-
-/** The age of a Lease's last renewal. It compares the holder's clock with the local clock, which may differ. */
-export function readRenewal({ spec }: Lease, now: number): Renewal {
-  const secondsAgo = Math.round((now - Date.parse(spec?.renewTime ?? "")) / 1000);
-  return { secondsAgo, isRecent: Math.abs(secondsAgo) <= (spec?.leaseDurationSeconds ?? usualDuration) };
 }

@@ -7,8 +7,8 @@ import { isValidator } from "../../webhook/inject/Pod.ts";
 import { isOperatorsHelper } from "../../webhook/provision/survey/unlistedPods.ts";
 import { seenItems } from "../cluster/observe.ts";
 import type { Finding } from "../Finding.ts";
-import type { StatusObservation } from "./observeStatus.ts";
 import type { AgentReport } from "./readAgentReport.ts";
+import type { StatusObservation } from "./StatusObservation.ts";
 
 type Reports = ReadonlyMap<string, AgentReport>;
 

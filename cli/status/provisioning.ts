@@ -5,7 +5,7 @@ import type { Installation } from "../cluster/Installation.ts";
 import { seenItems } from "../cluster/observe.ts";
 import type { ClusterApi } from "../cluster/openCluster.ts";
 import type { Finding } from "../Finding.ts";
-import { text } from "./readPeering.ts";
+import { text } from "./boundedText.ts";
 
 /**
  * What the provisioner can't read or write. Empty if it can't be asked, or is older than 0.2.0: this only explains

@@ -1,8 +1,9 @@
 import { type Quorum, readQuorum } from "../../lib/contract/status/Quorum.ts";
 import { readFields } from "../../lib/contract/readFields.ts";
+import { text } from "./boundedText.ts";
 import { type DeprecatedAgentFields, readSeen } from "./deprecated.ts";
 import { isFormerStatus, readFormerStatus } from "./formerAgents.ts";
-import { readPeering, type ReportedPeering, text } from "./readPeering.ts";
+import { readPeering, type ReportedPeering } from "./readPeering.ts";
 
 /** One peer, as an agent reports it. */
 export interface ReportedPeer {

@@ -1,8 +1,9 @@
 import { formatLeaseHolder } from "../../lib/contract/leaseHolder.ts";
+import { isInjected } from "../cluster/podContainers.ts";
 import { type Finding, notVisible } from "../Finding.ts";
-import { isInjected } from "./observeAgents.ts";
-import { readRenewal, type StatusObservation } from "./observeStatus.ts";
+import { readRenewal } from "./readRenewal.ts";
 import type { LeaderStatus } from "./Status.ts";
+import type { StatusObservation } from "./StatusObservation.ts";
 
 interface ReadLeader {
   readonly leader?: LeaderStatus;

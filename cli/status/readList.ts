@@ -6,7 +6,7 @@ import { comparePeers, type Peer } from "../../lib/contract/Peer.ts";
 import { hashAddresses, hashPeers, renderPeersJson } from "../../lib/contract/renderPeers.ts";
 import { type Finding, notVisible } from "../Finding.ts";
 import type { ListStatus } from "./Status.ts";
-import type { StatusObservation } from "./observeStatus.ts";
+import type { StatusObservation } from "./StatusObservation.ts";
 
 export interface ReadList {
   readonly list?: ListStatus;

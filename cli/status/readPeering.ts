@@ -1,6 +1,7 @@
 import { networkOf } from "../../lib/contract/networks.ts";
 import { readFields, readList } from "../../lib/contract/readFields.ts";
 import type { SharedAddress, SharedNodeId } from "../../lib/contract/status/AgentStatus.ts";
+import { text } from "./boundedText.ts";
 
 /** A code of the agent's, which may be of another version, and its sentence. */
 export interface ReportedReason {
@@ -32,14 +33,7 @@ export interface ReportedPeering {
   readonly sharedAddresses?: readonly SharedAddress[];
 }
 
-/** Limits on string and array lengths. An agent stays below them, but any pod may respond. */
-export const longestText = 1_000;
-
 const longestSample = 200;
-
-export function text(value: unknown): string {
-  return typeof value === "string" ? value.slice(0, longestText) : "";
-}
 
 function sample(value: unknown): readonly Readonly<Record<string, unknown>>[] {
   return readList(value).slice(0, longestSample).map(readFields);

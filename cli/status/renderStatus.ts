@@ -1,6 +1,6 @@
-import type { Verdict } from "../Finding.ts";
 import { describeLink } from "../link/observeLinks.ts";
 import { renderFindings } from "../renderFindings.ts";
+import type { Verdict } from "../Verdict.ts";
 import { visibleLine } from "../visibleText.ts";
 import { describeCore, describeProgress, describeQuorum, describeSource } from "./plainWords.ts";
 import { renderPreferredKeys } from "./preferredKeys.ts";

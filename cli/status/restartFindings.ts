@@ -9,11 +9,11 @@ import { planInjection } from "../../webhook/inject/planInjection.ts";
 import { hasEnded, wantsAgent } from "../../webhook/inject/Pod.ts";
 import { chooseInstallation, deployedSettings, type Installation } from "../cluster/Installation.ts";
 import { seenItems } from "../cluster/observe.ts";
+import { isInjected } from "../cluster/podContainers.ts";
 import { nextSteps, restartAdvice, upgradeAdvice } from "../explain/nextSteps.ts";
 import type { Finding } from "../Finding.ts";
 import { labelsOfNamespace } from "./labelFindings.ts";
-import { isInjected } from "./observeAgents.ts";
-import type { StatusObservation } from "./observeStatus.ts";
+import type { StatusObservation } from "./StatusObservation.ts";
 
 /** Whether a pod in an enabled namespace lacks an agent that its labels ask for. A misspelled label asks, too. */
 export function isBare(pod: ClusterPod, release: Installation | undefined): boolean {

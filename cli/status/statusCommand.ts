@@ -2,20 +2,24 @@ import { writeFile } from "node:fs/promises";
 import { ApiError } from "../../lib/kube/ApiError.ts";
 import { systemClock } from "../../lib/runtime/Clock.ts";
 import { exitCodes } from "../../lib/runtime/exitCodes.ts";
-import { SignInError } from "../cluster/ExecPlugin.ts";
 import { type Cluster, clusterHelp, clusterOptions, openCluster } from "../cluster/openCluster.ts";
-import { type Command, CommandError, type Terminal, UsageError } from "../Command.ts";
-import { verdictCodes } from "../Finding.ts";
+import { SignInError } from "../cluster/SignInError.ts";
+import type { Command } from "../Command.ts";
+import { CommandError } from "../CommandError.ts";
 import { readOutputFormat, renderData } from "../OutputFormat.ts";
 import { parseOptions } from "../parseOptions.ts";
 import { planFleet } from "../report/planFleet.ts";
 import { renderGraph } from "../report/renderGraph.ts";
 import { pageAssets, renderPage } from "../report/renderPage.ts";
+import type { Terminal } from "../Terminal.ts";
+import { UsageError } from "../UsageError.ts";
+import { verdictCodes } from "../Verdict.ts";
 import { visibleLine } from "../visibleText.ts";
 import { assessStatus } from "./assessStatus.ts";
 import { CoreSearch } from "./CoreSearch.ts";
-import { type StatusObservation, observeStatus } from "./observeStatus.ts";
+import { observeStatus } from "./observeStatus.ts";
 import { renderStatus } from "./renderStatus.ts";
+import type { StatusObservation } from "./StatusObservation.ts";
 
 /** What `status --help` prints. */
 const statusHelp = `Show the whole fleet: the published list, the elected agent, the enabled namespaces, and the state of each agent

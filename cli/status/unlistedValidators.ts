@@ -6,8 +6,8 @@ import { seenItems } from "../cluster/observe.ts";
 import { nextSteps } from "../explain/nextSteps.ts";
 import { type Finding, notVisible } from "../Finding.ts";
 import { labelsOfNamespace } from "./labelFindings.ts";
-import type { StatusObservation, StellarNode } from "./observeStatus.ts";
 import type { ReportedOmission, ReportedReason } from "./readPeering.ts";
+import type { StatusObservation, StellarNode } from "./StatusObservation.ts";
 
 const shown = 10;
 

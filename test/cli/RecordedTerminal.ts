@@ -1,4 +1,4 @@
-import type { Terminal } from "../../cli/Command.ts";
+import type { Terminal } from "../../cli/Terminal.ts";
 
 /** A terminal in memory. */
 export class RecordedTerminal implements Terminal {

@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { paint } from "../../cli/colors.ts";
 import { runCommandLine } from "../../cli/runCommandLine.ts";
-import { paint, VisibleTerminal } from "../../cli/VisibleTerminal.ts";
+import { VisibleTerminal } from "../../cli/VisibleTerminal.ts";
 import { RecordedTerminal } from "./RecordedTerminal.ts";
 
 test("a finding's severity has a mark and a color, and the text of others has none", () => {

@@ -7,7 +7,7 @@ import { runCommandLine } from "../../cli/runCommandLine.ts";
 import { assessStatus } from "../../cli/status/assessStatus.ts";
 import { readAgentReport } from "../../cli/status/readAgentReport.ts";
 import { renderStatus } from "../../cli/status/renderStatus.ts";
-import type { StatusObservation } from "../../cli/status/observeStatus.ts";
+import type { StatusObservation } from "../../cli/status/StatusObservation.ts";
 import { annotations } from "../../lib/contract/names.ts";
 import { RecordedTerminal } from "./RecordedTerminal.ts";
 import { namespaceObject, podObject, statusObservation } from "./status/statusObservation.ts";

@@ -2,9 +2,9 @@ import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { test } from "node:test";
+import { type FindingCode, findingCodes } from "../../cli/findingCodes.ts";
+import { pageOf } from "../../cli/findingPages.ts";
 import { skipReasons } from "../../webhook/inject/InjectionDecision.ts";
-import { type FindingCode, findingCodes } from "../../cli/Finding.ts";
-import { pageOf } from "../../cli/renderFindings.ts";
 
 test("troubleshooting has every code of the command line, where the link of its finding leads", async () => {
   const reference = await readFile(join(import.meta.dirname, "../../docs/troubleshooting.md"), "utf8");

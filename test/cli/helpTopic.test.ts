@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { findingCodes } from "../../cli/Finding.ts";
+import { findingCodes } from "../../cli/findingCodes.ts";
 import { helpTopic } from "../../cli/helpTopic.ts";
 import { runCommandLine } from "../../cli/runCommandLine.ts";
 import { readHelpTopics } from "../../tools/scripts/build/readHelpTopics.ts";

@@ -1,4 +1,4 @@
-import { escapeXml } from "../../cli/report/renderGraph.ts";
+import { escapeXml } from "../../cli/report/escapeXml.ts";
 import { dashboardStyle } from "./dashboardStyle.ts";
 import { drawStat } from "./drawStat.ts";
 import { drawStateTimeline } from "./drawStateTimeline.ts";

@@ -1,4 +1,4 @@
-import { escapeXml } from "../../cli/report/renderGraph.ts";
+import { escapeXml } from "../../cli/report/escapeXml.ts";
 import { drawTimeAxis, placeTime } from "./timeAxis.ts";
 import type { DrawnPanel, PanelArea, PanelSeries } from "./Panel.ts";
 

@@ -1,4 +1,4 @@
-import { escapeXml } from "../../cli/report/renderGraph.ts";
+import { escapeXml } from "../../cli/report/escapeXml.ts";
 import { lineColors } from "./dashboardStyle.ts";
 import { formatValue } from "./formatValue.ts";
 import { drawTimeAxis, placeTime } from "./timeAxis.ts";

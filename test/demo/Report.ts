@@ -1,5 +1,5 @@
 import { styleText } from "node:util";
-import { hasColors } from "../../cli/VisibleTerminal.ts";
+import { hasColors } from "../../cli/colors.ts";
 import { eventually } from "../lab/eventually.ts";
 
 /** One step of the demo: what was done, what changed because of it, and how long that took. */

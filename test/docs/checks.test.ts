@@ -1,7 +1,9 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { fileURLToPath } from "node:url";
-import { checkAlerts, checkCatalog, checkLinks } from "../../tools/scripts/docs/checkCatalog.ts";
+import { checkAlerts } from "../../tools/scripts/docs/checkAlerts.ts";
+import { checkCatalog } from "../../tools/scripts/docs/checkCatalog.ts";
+import { checkLinks } from "../../tools/scripts/docs/checkLinks.ts";
 import { readMarkdown } from "../../tools/scripts/docs/readMarkdown.ts";
 import { readValues } from "../../tools/scripts/generate/generateValuesTable.ts";
 

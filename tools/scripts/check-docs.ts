@@ -1,4 +1,6 @@
-import { checkAlerts, checkCatalog, checkLinks } from "./docs/checkCatalog.ts";
+import { checkAlerts } from "./docs/checkAlerts.ts";
+import { checkCatalog } from "./docs/checkCatalog.ts";
+import { checkLinks } from "./docs/checkLinks.ts";
 import { readAlerts, readCatalogs } from "./docs/readCatalogs.ts";
 import { type MarkdownDocument, readDocuments } from "./docs/readMarkdown.ts";
 

@@ -5,9 +5,11 @@ import { tarArchive } from "../../cli/bug-report/tarArchive.ts";
 import { bundleProgram } from "./build/bundleProgram.ts";
 import { bundledFolders, programs } from "./build/programs.ts";
 import { readBundledPackage, renderNotices } from "./build/renderNotices.ts";
-import { changelogSection, readReleasePlan, type ReleasePlan } from "./release/ReleasePlan.ts";
-import { findHelm } from "./release/runTool.ts";
-import { packageChart, renderManifest, renderParts } from "./release/writeChart.ts";
+import { changelogSection } from "./release/changelogSection.ts";
+import { findHelm } from "./release/findHelm.ts";
+import { readReleasePlan, type ReleasePlan } from "./release/ReleasePlan.ts";
+import { renderSbom } from "./release/renderSbom.ts";
+import { packageChart, renderManifest } from "./release/writeChart.ts";
 import { pluginFile, writeCommandLine } from "./release/writeCommandLine.ts";
 
 /**
@@ -24,7 +26,7 @@ async function writePrograms({ out, version, home }: ReleasePlan): Promise<void>
     const own = bundledFolders(await bundleProgram(program, version, bundles, home));
     for (const folder of own) folders.add(folder);
     const packages = await Promise.all(own.map(readBundledPackage));
-    await writeFile(join(out, `${program.name}.cdx.json`), renderParts(program.name, version, packages));
+    await writeFile(join(out, `${program.name}.cdx.json`), renderSbom(program.name, version, packages));
   }
   const all = await Promise.all([...folders].toSorted().map(readBundledPackage));
   await writeFile(join(out, "THIRD_PARTY_NOTICES.txt"), renderNotices(all));

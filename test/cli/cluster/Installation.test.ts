@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { describeSelector } from "../../../cli/cluster/Installation.ts";
+import { describeSelector } from "../../../cli/cluster/describeSelector.ts";
 import { matchesSelector } from "../../../lib/kube/matchesSelector.ts";
 
 const expression = (operator: string, values?: readonly string[]) => ({

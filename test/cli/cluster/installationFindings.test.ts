@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { sideBySideFindings } from "../../../cli/cluster/installationFindings.ts";
+import { sideBySideFindings } from "../../../cli/cluster/sideBySideFindings.ts";
 import { explainPod } from "../../../cli/explain/explainPod.ts";
 import { assessStatus } from "../../../cli/status/assessStatus.ts";
 import { podObservation } from "../explain/podObservation.ts";

@@ -5,8 +5,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test, type TestContext } from "node:test";
 import { parse, stringify } from "yaml";
-import { SignInError } from "../../../cli/cluster/ExecPlugin.ts";
 import { readKubeconfig } from "../../../cli/cluster/readKubeconfig.ts";
+import { SignInError } from "../../../cli/cluster/SignInError.ts";
 
 /** The path of a kubeconfig whose user signs in with this auth-provider. */
 async function kubeconfigWith(t: TestContext, provider: object): Promise<string> {

@@ -1,8 +1,8 @@
 import { planDialing } from "../../../agent/apply/choose/planDialing.ts";
 import { seenItems } from "../../../cli/cluster/observe.ts";
 import type { AgentAnswer } from "../../../cli/status/observeAgents.ts";
-import type { StatusObservation, StellarNode } from "../../../cli/status/observeStatus.ts";
 import type { AgentReport } from "../../../cli/status/readAgentReport.ts";
+import type { StatusObservation, StellarNode } from "../../../cli/status/StatusObservation.ts";
 import { annotations } from "../../../lib/contract/names.ts";
 import type { Peer } from "../../../lib/contract/Peer.ts";
 import { hashPeers, renderPeers } from "../../../lib/contract/renderPeers.ts";

@@ -1,6 +1,6 @@
 import type { Fleet } from "../../../cli/page/Fleet.ts";
 import { planFleet } from "../../../cli/report/planFleet.ts";
-import type { StatusObservation } from "../../../cli/status/observeStatus.ts";
+import type { StatusObservation } from "../../../cli/status/StatusObservation.ts";
 
 /** The page's data for an observation of the context `production`. */
 export function fleetOf(observation: StatusObservation): Fleet {

@@ -1,8 +1,8 @@
+import { agentOf, type ContainerStatus, statusOf } from "../../../cli/cluster/podContainers.ts";
 import { injectManifests } from "../../../cli/inject/injectManifests.ts";
 import type { PodPort } from "../../../cli/cluster/ClusterClient.ts";
 import { deployedSettings } from "../../../cli/cluster/Installation.ts";
 import type { RolloutApi } from "../../../cli/rollout/RolloutApi.ts";
-import { agentOf, type ContainerStatus, statusOf } from "../../../cli/rollout/validatorPods.ts";
 import { labels, names } from "../../../lib/contract/names.ts";
 import { ApiError } from "../../../lib/kube/ApiError.ts";
 import type { DeleteOptions, ObjectReference, Patch, WriteOptions } from "../../../lib/kube/KubeApi.ts";

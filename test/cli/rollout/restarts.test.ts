@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import { agentOf } from "../../../cli/rollout/validatorPods.ts";
+import { agentOf } from "../../../cli/cluster/podContainers.ts";
 import { neverAborted } from "../../lab/neverAborted.ts";
 import { namespace } from "./RolloutCluster.ts";
 import { RolloutScene } from "./RolloutScene.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
+import { agentOf } from "../../../cli/cluster/podContainers.ts";
 import type { RolloutReport } from "../../../cli/rollout/RolloutReport.ts";
-import { agentOf } from "../../../cli/rollout/validatorPods.ts";
 import { annotations } from "../../../lib/contract/names.ts";
 import { RecordedTerminal } from "../RecordedTerminal.ts";
 import { RolloutScene } from "./RolloutScene.ts";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { assessStatus } from "../../../cli/status/assessStatus.ts";
 import { renderStatus } from "../../../cli/status/renderStatus.ts";
-import type { StatusObservation } from "../../../cli/status/observeStatus.ts";
+import type { StatusObservation } from "../../../cli/status/StatusObservation.ts";
 import { labels } from "../../../lib/contract/names.ts";
 import type { ClusterPod } from "../../../lib/kube/KubeObject.ts";
 import { parseInjectionSettings } from "../../../webhook/inject/injectionSettings.ts";

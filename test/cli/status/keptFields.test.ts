@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { namesIn } from "../../../cli/bug-report/redact.ts";
+import { namesIn } from "../../../cli/bug-report/namesIn.ts";
 import type { ClusterApi } from "../../../cli/cluster/openCluster.ts";
 import { assessStatus } from "../../../cli/status/assessStatus.ts";
 import { keptFields } from "../../../cli/status/keptFields.ts";

@@ -1,14 +1,15 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import { nameReplacer, namesIn } from "../../../cli/bug-report/redact.ts";
+import { namesIn } from "../../../cli/bug-report/namesIn.ts";
+import { nameReplacer } from "../../../cli/bug-report/redact.ts";
 import type { ClusterApi } from "../../../cli/cluster/openCluster.ts";
 import { withPeering } from "../../../cli/explain/withPeering.ts";
 import { describeNetwork } from "../../../cli/page/drawNetwork.ts";
 import { assessStatus } from "../../../cli/status/assessStatus.ts";
 import { CoreSearch } from "../../../cli/status/CoreSearch.ts";
-import type { StatusObservation } from "../../../cli/status/observeStatus.ts";
 import { type AgentReport, readAgentReport } from "../../../cli/status/readAgentReport.ts";
 import { renderStatus } from "../../../cli/status/renderStatus.ts";
+import type { StatusObservation } from "../../../cli/status/StatusObservation.ts";
 import { labels } from "../../../lib/contract/names.ts";
 import type { ClusterPod } from "../../../lib/kube/KubeObject.ts";
 import { MemoryApi } from "../../lab/memory-api/MemoryApi.ts";

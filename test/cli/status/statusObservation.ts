@@ -1,6 +1,6 @@
 import type { AgentAnswer } from "../../../cli/status/observeAgents.ts";
-import type { StatusObservation } from "../../../cli/status/observeStatus.ts";
 import type { AgentReport } from "../../../cli/status/readAgentReport.ts";
+import type { StatusObservation } from "../../../cli/status/StatusObservation.ts";
 import { annotations, labels } from "../../../lib/contract/names.ts";
 import { hashPeers } from "../../../lib/contract/renderPeers.ts";
 import type { ConfigMap, KubeObject } from "../../../lib/kube/KubeObject.ts";

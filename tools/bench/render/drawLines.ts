@@ -1,4 +1,4 @@
-import { escapeXml } from "../../../cli/report/renderGraph.ts";
+import { escapeXml } from "../../../cli/report/escapeXml.ts";
 
 interface PlotLine {
   readonly name: string;

@@ -1,5 +1,3 @@
-import { existsSync } from "node:fs";
-import { dirname, join, normalize } from "node:path";
 import type { MarkdownDocument } from "./readMarkdown.ts";
 
 /** Names of one kind that the code knows, and where the documentation lists them. */
@@ -30,36 +28,4 @@ export function checkCatalog(document: MarkdownDocument, { section, entries }: C
       problems.push(`${where}: the row of ${name} does not say \`${value}\``);
   }
   return [...problems, ...[...rows.keys()].map((name) => `${where}: the code has no ${name}`)];
-}
-
-/** Returns a message for each alert without a section, and for each section about a nonexistent alert. */
-export function checkAlerts(
-  { path, sections }: MarkdownDocument,
-  alerts: readonly string[],
-): readonly string[] {
-  const titles = sections.map(({ title }) => title);
-  const written = titles.filter((title) => /^StellarPeer\w+$/.test(title));
-  return [
-    ...alerts.filter((name) => !titles.includes(name)).map((name) => `${path}: alert ${name} has no section`),
-    ...written
-      .filter((name) => !alerts.includes(name))
-      .map((name) => `${path}: the chart has no alert ${name}`),
-  ];
-}
-
-/** Returns a message for each link to a missing file or heading. Does not check external URLs. */
-export function checkLinks(documents: readonly MarkdownDocument[], root: string): readonly string[] {
-  const byPath = new Map(documents.map((document) => [document.path, document]));
-  const problems: string[] = [];
-  for (const { path, links } of documents) {
-    for (const link of links) {
-      if (/^[a-z]+:/.test(link)) continue;
-      const [file = "", anchor] = link.split("#");
-      const target = file === "" ? path : normalize(join(dirname(path), file));
-      if (!existsSync(join(root, target))) problems.push(`${path}: ${link} leads to no file`);
-      else if (anchor !== undefined && !byPath.get(target)?.sections.some((one) => one.anchor === anchor))
-        problems.push(`${path}: ${link} leads to no heading`);
-    }
-  }
-  return problems;
 }

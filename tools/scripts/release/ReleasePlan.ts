@@ -1,7 +1,13 @@
 import { resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { readHome } from "../build/readHome.ts";
-import type { ReleasedImages } from "./writeChart.ts";
+
+export interface ReleasedImages {
+  readonly registry: string;
+  /** `sha256:…` */
+  readonly agent: string;
+  readonly webhook: string;
+}
 
 /** The inputs of a release. */
 export interface ReleasePlan {
@@ -50,13 +56,4 @@ export function readReleasePlan(args: readonly string[], version: string): Relea
   if (standIns.length > 0 && values["dry-run"] !== true)
     throw new Error(`missing, or add --dry-run: ${standIns.map((one) => one.split(" ")[0]).join(", ")}`);
   return { version, out: resolve(values.out), home, images, standIns };
-}
-
-/** A version's section of CHANGELOG.md, without its heading. Throws if it is missing or empty. */
-export function changelogSection(changelog: string, version: string): string {
-  const sections = changelog.split(/^## /m).slice(1);
-  const section = sections.find((text) => /^\[?([^\]\s]+)/.exec(text)?.[1] === version);
-  const text = section?.slice(section.indexOf("\n")).trim() ?? "";
-  if (text === "") throw new Error(`CHANGELOG.md has nothing under ## ${version}`);
-  return `${text}\n`;
 }

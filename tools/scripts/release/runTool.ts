@@ -1,27 +1,8 @@
 import { execFile } from "node:child_process";
-import { access, constants } from "node:fs/promises";
-import { delimiter, join } from "node:path";
 import { promisify } from "node:util";
-import { findBinaries } from "../../../test/control-plane/binaries.ts";
 
 /** Runs a program. Resolves with its output, or rejects with its error message. */
 export async function runTool(program: string, args: readonly string[]): Promise<string> {
   const { stdout } = await promisify(execFile)(program, [...args], { maxBuffer: 64 * 2 ** 20 });
   return stdout;
-}
-
-/** Finds helm among the test binaries, then on the PATH. Rejects if it is in neither. */
-export async function findHelm(environment: NodeJS.ProcessEnv): Promise<string> {
-  const own = await findBinaries(environment);
-  if (own !== undefined) return join(own, "helm");
-  for (const folder of (environment["PATH"] ?? "").split(delimiter)) {
-    const path = join(folder, "helm");
-    try {
-      await access(path, constants.X_OK);
-      return path;
-    } catch {
-      continue;
-    }
-  }
-  throw new Error("there is no helm: install it, or run `npm run control-plane -- --build-only` once");
 }

@@ -1,6 +1,7 @@
 import { glob, readFile } from "node:fs/promises";
 import type { Registry } from "prom-client";
-import type { Command, Terminal } from "../../../cli/Command.ts";
+import type { Command } from "../../../cli/Command.ts";
+import type { Terminal } from "../../../cli/Terminal.ts";
 import type { Catalog } from "../docs/checkCatalog.ts";
 import { type Layout, load, openLayout } from "./layouts.ts";
 import { readSchemaFields, type Schema } from "./readSchemaFields.ts";

@@ -1,0 +1,4 @@
+import { CommandError } from "../CommandError.ts";
+
+/** The user can't sign in now; a later attempt may succeed. */
+export class SignInError extends CommandError {}

@@ -1,0 +1,30 @@
+import type { V1Container, V1EnvVar } from "@kubernetes/client-node";
+import { labels, names } from "../../lib/contract/names.ts";
+import { readList, readRecord, readText } from "../../lib/contract/readFields.ts";
+import type { ClusterPod, KubeObject } from "../../lib/kube/KubeObject.ts";
+
+/** Whether a pod has an agent, according to its labels. */
+export function isInjected({ metadata }: KubeObject): boolean {
+  return metadata.labels?.[labels.injected] === "true";
+}
+
+/** A variable in the environment of a pod's agent. */
+export function agentVariable(pod: ClusterPod, variable: string): string | undefined {
+  const agent = readRecord<V1Container>(agentOf(pod));
+  const variables = readList(agent?.env).map((entry) => readRecord<V1EnvVar>(entry));
+  return readText(variables.find((entry) => entry?.name === variable)?.value);
+}
+
+type Container = NonNullable<ClusterPod["spec"]>["containers"][number];
+
+export type ContainerStatus = NonNullable<NonNullable<ClusterPod["status"]>["containerStatuses"]>[number];
+
+export function agentOf({ spec }: Pick<ClusterPod, "spec">): Container | undefined {
+  const containers = [...(spec?.containers ?? []), ...(spec?.initContainers ?? [])];
+  return containers.find(({ name }) => name === names.container);
+}
+
+export function statusOf({ status }: ClusterPod, container: string): ContainerStatus | undefined {
+  const all = [...(status?.containerStatuses ?? []), ...(status?.initContainerStatuses ?? [])];
+  return all.find(({ name }) => name === container);
+}
