@@ -1,7 +1,6 @@
 import { availableParallelism } from "node:os";
 import { parseArgs } from "node:util";
 import { type Failure, type Progress, runWorkers, type WorkerRun } from "./runWorkers.ts";
-import { simulate } from "./simulate.ts";
 
 /** `npm run simulate`: runs whole fleets in virtual time, one per seed. */
 
@@ -83,6 +82,8 @@ async function runAll(options: Options): Promise<number> {
 }
 
 async function printTrace(seed: number): Promise<number> {
+  // Only a trace needs the product in this process.
+  const { simulate } = await import("./simulate.ts");
   const { trace, violations, digest } = await simulate(seed);
   for (const line of trace) console.log(line);
   console.log(`\nSHA-256 of the trace: ${digest}`);

@@ -1,6 +1,6 @@
 import { spawn } from "node:child_process";
 import { cp, mkdtemp, readFile, rm, symlink, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { availableParallelism, tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { type Mutant, mutants } from "./mutants.ts";
@@ -9,7 +9,7 @@ import { type Mutant, mutants } from "./mutants.ts";
 
 const help = `npm run mutants -- [--seeds N] [--only TEXT] [--help]
 
-Puts one bug after the other into a copy of the product and runs the simulation until it notices.
+Puts each bug into a copy of the product, one copy for each processor, and runs the simulation until it notices.
 
   --seeds N    how many worlds each bug may survive (2000)
   --only TEXT  only those whose name has this text
@@ -17,7 +17,15 @@ Puts one bug after the other into a copy of the product and runs the simulation 
 
 const root = join(import.meta.dirname, "../../..");
 
-const copied = ["agent", "lib", "webhook", "test", "package.json"];
+const copied = [
+  "agent",
+  "lib",
+  "webhook",
+  "test/agent/discover",
+  "test/lab",
+  "test/simulation",
+  "package.json",
+];
 
 async function withCopy<T>(work: (directory: string) => Promise<T>): Promise<T> {
   const directory = await mkdtemp(join(tmpdir(), "mutants-"));
@@ -31,8 +39,10 @@ async function withCopy<T>(work: (directory: string) => Promise<T>): Promise<T> 
 }
 
 async function outputOf(directory: string, seeds: number): Promise<string> {
-  const args = ["test/simulation/main.ts", "--seeds", String(seeds), "--failures", "1"];
-  const child = spawn(process.execPath, args, { cwd: directory, stdio: ["ignore", "pipe", "inherit"] });
+  const args = ["test/simulation/main.ts", "--seeds", String(seeds), "--failures", "1", "--workers", "1"];
+  // All files but one are the same for each mutant, and the cache goes by content.
+  const env = { ...process.env, NODE_COMPILE_CACHE: join(directory, "compiled") };
+  const child = spawn(process.execPath, args, { cwd: directory, env, stdio: ["ignore", "pipe", "inherit"] });
   let output = "";
   child.stdout.setEncoding("utf8").on("data", (text: string) => (output += text));
   await new Promise((resolve) => child.once("close", resolve));
@@ -65,17 +75,22 @@ async function main(): Promise<number> {
     return 0;
   }
   const chosen = mutants.filter(({ name }) => name.includes(values.only ?? ""));
-  return withCopy(async (directory) => {
-    let survivors = 0;
-    console.log("| bug | seed that showed it | what was seen first |\n| --- | --- | --- |");
-    for (const mutant of chosen) {
+  const waiting = [...chosen];
+  let survivors = 0;
+  console.log("| bug | seed that showed it | what was seen first |\n| --- | --- | --- |");
+  // One mutant on each processor: most are noticed before a process has warmed up.
+  const work = async (directory: string): Promise<void> => {
+    for (let mutant = waiting.shift(); mutant; mutant = waiting.shift()) {
       const line = await hunt(directory, mutant, Number(values.seeds ?? 2000));
       if (!line) survivors += 1;
       console.log(line ?? `| ${mutant.name} | SURVIVED | |`);
     }
-    console.log(`\n${chosen.length - survivors} of ${chosen.length} noticed`);
-    return survivors === 0 ? 0 : 1;
-  });
+  };
+  await Promise.all(
+    Array.from({ length: Math.min(chosen.length, availableParallelism()) }, () => withCopy(work)),
+  );
+  console.log(`\n${chosen.length - survivors} of ${chosen.length} noticed`);
+  return survivors === 0 ? 0 : 1;
 }
 
 process.exitCode = await main();
