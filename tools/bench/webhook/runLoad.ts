@@ -31,7 +31,7 @@ interface Load {
 /** Puts a webhook under load from a separate process. Rejects if a response differs from the first. */
 export async function runLoad(load: Load): Promise<LoadResult> {
   const args = Object.entries(load).map(([name, value]) => `--${name}=${value}`);
-  const options = { timeout: Math.ceil(load.warm + load.seconds + 30) * 1000 };
+  const options = { timeout: Math.ceil(load.warm + load.seconds + 120) * 1000 };
   const { stdout } = await promisify(execFile)(process.execPath, [program, ...args], options);
   return JSON.parse(stdout) as LoadResult;
 }

@@ -85,6 +85,7 @@ export class LoadConnection {
 
   /** Rejects if the connection closes or the response can't be parsed. */
   async call(): Promise<HttpAnswer> {
+    if (this.#socket.destroyed) throw new Error("the server closed a connection");
     return new Promise((resolve, reject) => {
       this.#settle = resolve;
       this.#fail = reject;

@@ -24,11 +24,24 @@ if (first?.status !== 200 || !first.body.includes('"patch"'))
   throw new Error(`no patch: ${first?.status} ${first?.body.toString("utf8", 0, 500)}`);
 const length = first.body.length;
 
+/**
+ * Calls once more on a new connection if the server has closed this one, as the API server would. Node closes a
+ * connection after 5 s without a request, and an overloaded pepr may not read one for that long.
+ */
+async function call(index: number): ReturnType<LoadConnection["call"]> {
+  const answer = await connections[index]?.call().catch(() => undefined);
+  if (answer) return answer;
+  connections[index]?.close();
+  const reopened = await LoadConnection.open(target, body);
+  connections[index] = reopened;
+  return reopened.call();
+}
+
 /** Sends requests back to back until `end`, and returns their durations in milliseconds. */
-async function callUntil(end: number, connection: LoadConnection): Promise<number[]> {
+async function callUntil(end: number, index: number): Promise<number[]> {
   const took: number[] = [];
   for (let start = performance.now(); start < end;) {
-    const answer = await connection.call();
+    const answer = await call(index);
     const now = performance.now();
     // The same review gets the same response, except for the order of the patch operations.
     if (answer.status !== 200 || answer.body.length !== length)
@@ -42,7 +55,7 @@ async function callUntil(end: number, connection: LoadConnection): Promise<numbe
 async function all(seconds: number): Promise<{ took: Float64Array; seconds: number }> {
   const start = performance.now();
   const end = start + seconds * 1000;
-  const took = await Promise.all(connections.map((connection) => callUntil(end, connection)));
+  const took = await Promise.all(connections.map((_, index) => callUntil(end, index)));
   return { took: Float64Array.from(took.flat()), seconds: (performance.now() - start) / 1000 };
 }
 
