@@ -5,7 +5,7 @@ import { withoutSchemas } from "../../lib/runtime/serving/fastifyServer.ts";
 import type { Story } from "../page/Fleet.ts";
 import { type PageAssets, contentSecurityPolicy, renderPage, renderPageData } from "../report/renderPage.ts";
 import type { FleetWatch } from "./FleetWatch.ts";
-import type { PodName } from "./observeStory.ts";
+import type { PodName } from "./observeHistory.ts";
 
 interface DashboardServerOptions {
   /** 0 for any free port. */

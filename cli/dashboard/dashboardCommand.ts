@@ -13,7 +13,7 @@ import { UsageError } from "../UsageError.ts";
 import { visibleLine } from "../visibleText.ts";
 import { DashboardServer } from "./DashboardServer.ts";
 import { FleetWatch } from "./FleetWatch.ts";
-import { type PodName, observeStory } from "./observeStory.ts";
+import { type PodName, observeStory } from "./observeHistory.ts";
 import { openBrowser } from "./openBrowser.ts";
 
 /** What `dashboard --help` prints. */

@@ -6,7 +6,7 @@ import { CommandError } from "../CommandError.ts";
 import { type AgentAnswer, observeAgents } from "../status/observeAgents.ts";
 import { describeCore } from "../status/plainWords.ts";
 import type { AgentReport } from "../status/readAgentReport.ts";
-import { findAgentFailure, findRegression } from "./judgeAgent.ts";
+import { findAgentFailure, findRegression } from "./checkAgent.ts";
 import type { UpgradeStep } from "./planRollout.ts";
 import type { RolloutContext } from "./RolloutApi.ts";
 import { type Check, waitFor } from "./waitFor.ts";

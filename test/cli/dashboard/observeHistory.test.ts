@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { ClusterApi } from "../../../cli/cluster/openCluster.ts";
-import { observeStory } from "../../../cli/dashboard/observeStory.ts";
+import { observeStory } from "../../../cli/dashboard/observeHistory.ts";
 import { ApiError } from "../../../lib/kube/ApiError.ts";
 
 const pod = { namespace: "validators", name: "core-0" };
