@@ -46,5 +46,8 @@ export const completionCommand: Command = {
   summary: "Complete commands and options in bash, zsh and fish.",
   help: completionHelp,
   options: {},
-  run: async (_args, terminal) => void terminal.stdout(completionScript),
+  async run(_args, terminal) {
+    terminal.stdout(completionScript);
+    return undefined;
+  },
 };

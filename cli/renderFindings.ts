@@ -4,13 +4,13 @@ import { learnMore } from "./findingPages.ts";
 import { visibleLine } from "./visibleText.ts";
 
 /** Above this count, findings of one kind are collapsed into one line. */
-const most = 3;
+const maxListed = 3;
 
 /** `25 pods: a/b, a/c, a/d and 22 more`. */
 function fold(findings: readonly Finding[]): string {
   const names = findings.map(({ pod, detail }) => pod ?? detail);
   const what = findings[0]?.pod === undefined ? "times" : "pods";
-  return `${names.length} ${what}: ${names.slice(0, most).join(", ")} and ${names.length - most} more`;
+  return `${names.length} ${what}: ${names.slice(0, maxListed).join(", ")} and ${names.length - maxListed} more`;
 }
 
 function renderKind(findings: readonly Finding[], unfolded: boolean): readonly string[] {
@@ -18,7 +18,7 @@ function renderKind(findings: readonly Finding[], unfolded: boolean): readonly s
   if (!first) return [];
   const { severity, code } = first;
   const actions = new Set(findings.map(({ action }) => action));
-  const isFolded = !unfolded && findings.length > most;
+  const isFolded = !unfolded && findings.length > maxListed;
   const advice = (action: string | undefined): readonly string[] =>
     action === undefined ? [] : [`what to do: ${action}`];
   const details = isFolded

@@ -42,7 +42,7 @@ const options = {
 } as const;
 
 /** Maximum number of agents whose logs are collected. */
-const mostPods = 50;
+const maxPods = 50;
 
 /** Pods of the webhook's Deployments. */
 async function readWebhookPods(
@@ -64,7 +64,7 @@ async function readWebhookPods(
 }
 
 function loggingPods(webhooks: readonly KubeObject[], { agents }: StatusObservation): readonly LoggingPod[] {
-  const injected = [...agents.keys()].slice(0, mostPods).map((pod) => {
+  const injected = [...agents.keys()].slice(0, maxPods).map((pod) => {
     const [namespace = "", name = ""] = pod.split("/");
     return { namespace, name, container: names.container };
   });
@@ -83,7 +83,7 @@ interface LoggingPod {
 }
 
 /** Limits for each log. Lines are usually a few hundred bytes, but any pod can write longer lines. */
-const most = { tailLines: "1000", limitBytes: String(2 * 1024 * 1024) };
+const logLimits = { tailLines: "1000", limitBytes: String(2 * 1024 * 1024) };
 
 /** The last lines of a pod's log, followed by the error if reading fails. */
 export async function readPodLog(
@@ -94,7 +94,8 @@ export async function readPodLog(
   const path = resourcePath({ apiVersion: "v1", kind: "Pod", ...address, subresource: "log" });
   const lines: string[] = [];
   try {
-    for await (const line of api.lines({ path, query: { container, ...most } }, signal)) lines.push(line);
+    for await (const line of api.lines({ path, query: { container, ...logLimits } }, signal))
+      lines.push(line);
   } catch (error) {
     if (!(error instanceof ApiError)) throw error;
     lines.push(`(the log could not be read: ${error.message})`);

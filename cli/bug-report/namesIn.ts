@@ -26,8 +26,8 @@ export function namesIn(
   const { namespaces, peersNamespace, stellarNodes } = observation;
   const about = (kind: string): readonly (string | undefined)[] =>
     events.flatMap(({ involvedObject: object }) => (object?.kind === kind ? [object.name] : []));
-  const seen = <T>(look: { readonly state: string; readonly value?: readonly T[] }): readonly T[] =>
-    look.value ?? [];
+  const seen = <T>(observed: { readonly state: string; readonly value?: readonly T[] }): readonly T[] =>
+    observed.value ?? [];
   const peers = readList(observation).peers ?? [];
   const pods: readonly (KubeObject & { readonly spec?: unknown })[] = [
     ...seen(observation.pods),

@@ -3,7 +3,7 @@ import { deployedVariables } from "../cluster/Installation.ts";
 import { readList } from "../status/readList.ts";
 import type { StatusObservation } from "../status/StatusObservation.ts";
 
-/** Where a text shows a host: in a URL, in an error of the resolver or of TLS, or with dots before a port. */
+/** Matches a host in a URL, in a resolver or TLS error, or as a dotted name before a port. */
 const hostMentions = [
   /(?::\/\/(?:[^\s/@"]{1,256}@)?|(?:ENOTFOUND|EAI_AGAIN|can't resolve|Host:) |DNS:(?:\*\.)?)([a-z\d][\w.-]{0,252})/gi,
   /(?<![\w.-])([a-z\d][\w-]{0,62}(?:\.[\w-]{1,63}){1,20})\.?:\d/gi,
@@ -27,8 +27,8 @@ function registryOf(image: string): readonly string[] {
 }
 
 /**
- * Names of what lies outside the cluster, by kind: hosts of peers and servers, linked clusters, and registries. `texts`
- * are the report's files, because a link's server appears only in errors.
+ * Names from outside the cluster, by kind: hosts of peers and servers, linked clusters, and registries. `texts` are the
+ * report's files, because a link's server appears only in errors.
  */
 export function namesOutside(
   observation: StatusObservation,

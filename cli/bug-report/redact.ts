@@ -8,7 +8,7 @@ function startAfter(characters: string): string {
   return `(?:(?<![${characters}])|(?<=${escape}))`;
 }
 
-/** Pods can log anything, so each pattern tries each part of a line only once. */
+/** Pods can log anything, so no pattern backtracks over a line. */
 const secrets = [
   // A private key in PEM, also with escaped line breaks.
   /(?<=PRIVATE KEY-----)[\w\s+/=\\]{40,}/g,
@@ -29,7 +29,7 @@ const ipv4 = new RegExp(String.raw`${startAfter(String.raw`\w`)}(?:\d{1,3}\.){3}
 /** A possible IPv6 address, including a trailing port or punctuation. Also matches times of day. */
 const ipv6 = new RegExp(String.raw`${startAfter(String.raw`\w.:`)}(?:[\da-f]{0,4}:){2}[\da-f:.]{0,60}`, "gi");
 
-/** A public key, as in a node id. It tells whose validator this is. */
+/** A public key, as in a node id. It identifies the validator's owner. */
 const publicKey = /\bG[A-Z2-7]{55}\b/g;
 
 /** Removes anything that looks like a secret. */

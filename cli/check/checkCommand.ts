@@ -43,7 +43,7 @@ const options = {
 } as const;
 
 /** Polling interval in milliseconds. */
-const pause = 2_000;
+const pollInterval = 2_000;
 
 function readWait(given: string | undefined): number {
   if (given === undefined) return 0;
@@ -85,17 +85,17 @@ function renderChecks(checks: readonly Check[]): string {
 }
 
 /** Polls until nothing is wrong or the wait times out. Retries after transient API errors. */
-async function waitFor(look: () => Promise<readonly Check[]>, wait: number, signal: AbortSignal) {
+async function waitFor(runChecks: () => Promise<readonly Check[]>, wait: number, signal: AbortSignal) {
   const end = systemClock.monotonic() + wait;
   for (;;) {
     const isLast = systemClock.monotonic() >= end;
     try {
-      const checks = await look();
+      const checks = await runChecks();
       if (isLast || judge(findingsOf(checks)) !== "wrong") return checks;
     } catch (error) {
       if (isLast || !(error instanceof ApiError) || !error.transient) throw error;
     }
-    await systemClock.sleep(pause, signal);
+    await systemClock.sleep(pollInterval, signal);
   }
 }
 
@@ -108,7 +108,7 @@ async function run(args: readonly string[], terminal: Terminal): Promise<number>
   const signal = terminal.interrupted();
   const { api, namespace: usual } = cluster;
   const search = new CoreSearch();
-  const look = () =>
+  const runChecks = () =>
     values.pre
       ? preChecks({
           api,
@@ -118,7 +118,7 @@ async function run(args: readonly string[], terminal: Terminal): Promise<number>
         })
       : checkInstalled(cluster, values.namespace, search, signal);
   try {
-    const checks = await waitFor(look, wait, signal);
+    const checks = await waitFor(runChecks, wait, signal);
     terminal.stdout(renderData(checks, format) ?? renderChecks(checks));
     return verdictCodes[judge(findingsOf(checks))];
   } finally {

@@ -8,8 +8,8 @@ import type { ClusterApi } from "./openCluster.ts";
 const deadline = 5_000;
 
 /**
- * Asks the replicas of a release for an array that only the leading one fills, and resolves with the first that is not
- * empty. If none is, the result is unknown, with the last error. Absent if the release has no pods to ask.
+ * Queries a release's replicas for an array that only the leader fills, and resolves with the first nonempty one. If
+ * all are empty, the result is unknown, with the last error. Absent if the release has no pods.
  */
 export async function askWebhooks(
   api: ClusterApi,

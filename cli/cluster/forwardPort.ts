@@ -15,7 +15,7 @@ export interface PodPort {
   readonly port: number;
 }
 
-/** What is used of the `ws` package's WebSocket. */
+/** The parts of the `ws` package's WebSocket that this file uses. */
 interface Tunnel {
   send(data: Buffer): void;
   terminate(): void;

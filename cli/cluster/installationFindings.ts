@@ -5,13 +5,13 @@ import type { Observed } from "./observe.ts";
 import type { InjectionPolicy } from "./observePolicies.ts";
 import { findPodObstacle } from "./podObstacles.ts";
 
-/** The chart as `chart` finds it, so that a command works in any directory. */
+/** Gets the chart's path from `chart`, so that the advice works in any directory. */
 const chart = '"$(kubectl stellar-peers chart)"';
 
 /** The chart's images are in no public registry. */
 const registry = "--set global.imageRegistry=REGISTRY";
 
-/** Helm notes the release on each of its objects. */
+/** Helm annotates each object with its release. */
 function upgradeCommand({ configuration: { metadata }, entry }: Installation): string {
   const { name = "stellar-peer-discovery", namespace = "stellar-system" } = entry.clientConfig.service ?? {};
   const release = metadata.annotations?.["meta.helm.sh/release-name"] ?? name;

@@ -42,7 +42,7 @@ function trustSystem(): void {
   tls.setDefaultCACertificates([...tls.getCACertificates("default"), ...tls.getCACertificates("system")]);
 }
 
-/** Tells the user what the client leaves out, and once why a command pauses. */
+/** Reports each object that the client drops, and the first retry. */
 function remarks(terminal: Terminal): ClientOptions {
   let hasPaused = false;
   return {

@@ -6,7 +6,7 @@ import type { Finding } from "../Finding.ts";
 export const pullFailures =
   /^(ErrImagePull|ImagePullBackOff|ErrImageNeverPull|InvalidImageName|ImageInspectError)$/;
 
-/** The kubelet's reasons for a container that is only not started yet. */
+/** The kubelet's reasons for a container that is still starting. */
 const starting = new Set(["ContainerCreating", "PodInitializing"]);
 
 type ContainerStatus = NonNullable<NonNullable<ClusterPod["status"]>["containerStatuses"]>[number];
@@ -48,7 +48,7 @@ export function findPodObstacle(
   return found && { ...found, severity: "problem", detail: `${key}: ${found.detail}`, pod: key };
 }
 
-/** The same for a validator's pod, and else an agent that has crashed or can't be created. */
+/** Like `findPodObstacle`, but for a validator's pod. Also finds an agent that has crashed or can't be created. */
 export function findValidatorObstacle(pod: ClusterPod): (Finding & { readonly pod: string }) | undefined {
   const { namespace = "default", name = "" } = pod.metadata;
   const describe = `kubectl -n ${namespace} describe pod ${name}`;

@@ -22,7 +22,7 @@ export interface ClusterAccess {
   readonly config: KubeConfig;
   readonly namespace: string;
   readonly connection: KubeConnection;
-  /** As the kubeconfig has them. */
+  /** The names in the kubeconfig. */
   readonly names: { readonly context: string; readonly cluster: string };
 }
 

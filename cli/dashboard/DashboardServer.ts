@@ -2,7 +2,7 @@ import { randomBytes, timingSafeEqual } from "node:crypto";
 import type { AddressInfo } from "node:net";
 import type { default as Fastify, FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
 import { withoutSchemas } from "../../lib/runtime/serving/fastifyServer.ts";
-import type { Story } from "../page/Fleet.ts";
+import type { PodHistory } from "../page/Fleet.ts";
 import { type PageAssets, contentSecurityPolicy, renderPage, renderPageData } from "../report/renderPage.ts";
 import type { FleetWatch } from "./FleetWatch.ts";
 import type { PodName } from "./observeHistory.ts";
@@ -13,7 +13,7 @@ interface DashboardServerOptions {
   readonly assets: PageAssets;
   readonly fleets: Pick<FleetWatch, "watch">;
   /** Reads a pod's recent log lines and Events. */
-  readonly readStory: (pod: PodName, signal: AbortSignal) => Promise<Story>;
+  readonly readHistory: (pod: PodName, signal: AbortSignal) => Promise<PodHistory>;
 }
 
 const address = "127.0.0.1";
@@ -26,7 +26,7 @@ const name = "[a-z0-9](?:[a-z0-9.-]*[a-z0-9])?";
 const podName = new RegExp(`^(${name})/(${name})$`);
 
 /** Maximum number of bytes buffered for a page. */
-const mostUnread = 4 * 2 ** 20;
+const maxBufferedBytes = 4 * 2 ** 20;
 
 function newSecret(): string {
   return randomBytes(24).toString("base64url");
@@ -91,7 +91,7 @@ export class DashboardServer {
     );
     this.#route("", (reply) => reply.type("text/html; charset=utf-8").send(renderPage(options.assets)));
     this.#route("events", (reply) => this.#follow(reply));
-    this.#route("story", (reply, { pod }) => this.#story(reply, typeof pod === "string" ? pod : ""));
+    this.#route("story", (reply, { pod }) => this.#history(reply, typeof pod === "string" ? pod : ""));
   }
 
   /** Resolves once the server is listening. Rejects with Node's error if the port can't be used. */
@@ -142,7 +142,7 @@ export class DashboardServer {
   #follow(reply: FastifyReply): void {
     const response = reply.hijack().raw.writeHead(200, { "content-type": "text/event-stream" });
     const send = (event: string, data: unknown): void => {
-      if (response.writableLength < mostUnread)
+      if (response.writableLength < maxBufferedBytes)
         response.write(`event: ${event}\ndata: ${renderPageData(data)}\n\n`);
     };
     const stop = this.#options.fleets.watch({
@@ -152,14 +152,14 @@ export class DashboardServer {
     response.on("close", stop);
   }
 
-  async #story(reply: FastifyReply, pod: string): Promise<FastifyReply> {
+  async #history(reply: FastifyReply, pod: string): Promise<FastifyReply> {
     const [, namespace, name] = podName.exec(pod) ?? [];
     if (namespace === undefined || name === undefined) return refuse(reply, 400, "pod must be NAMESPACE/POD");
     const gone = new AbortController();
     reply.raw.on("close", () => gone.abort());
     try {
-      const story = await this.#options.readStory({ namespace, name }, gone.signal);
-      reply.type("application/json; charset=utf-8").send(renderPageData(story));
+      const podHistory = await this.#options.readHistory({ namespace, name }, gone.signal);
+      reply.type("application/json; charset=utf-8").send(renderPageData(podHistory));
     } catch (error) {
       refuse(reply, 500, error instanceof Error ? error.message : String(error));
     }

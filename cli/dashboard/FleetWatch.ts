@@ -13,13 +13,13 @@ export interface FleetWatcher {
 interface FleetWatchOptions {
   readonly clock: Clock;
   /** Rejects with an ApiError if the API server does not respond, or a SignInError if the user can't sign in. */
-  readonly look: (signal: AbortSignal) => Promise<Fleet>;
+  readonly readFleet: (signal: AbortSignal) => Promise<Fleet>;
   /** The fleet as read before the watch began. */
   readonly first: Fleet;
 }
 
 /** Polling interval in milliseconds. */
-const pause = 5_000;
+const pollInterval = 5_000;
 
 /** Without a watcher there is nothing to do. */
 const idle = 3_600_000;
@@ -55,15 +55,15 @@ export class FleetWatch {
   /** Runs until the signal aborts. */
   async run(signal: AbortSignal): Promise<void> {
     for (;;) {
-      if (this.#watchers.size > 0) await this.#look(signal);
-      await this.#joined.wait(this.#options.clock, this.#watchers.size > 0 ? pause : idle, signal);
+      if (this.#watchers.size > 0) await this.#poll(signal);
+      await this.#joined.wait(this.#options.clock, this.#watchers.size > 0 ? pollInterval : idle, signal);
     }
   }
 
-  async #look(signal: AbortSignal): Promise<void> {
-    const { clock, look } = this.#options;
+  async #poll(signal: AbortSignal): Promise<void> {
+    const { clock, readFleet } = this.#options;
     try {
-      this.#fleet = await look(signal);
+      this.#fleet = await readFleet(signal);
       this.#seenAt = clock.monotonic();
       this.#outage = undefined;
       for (const watcher of this.#watchers) watcher.fleet(this.#fleet);

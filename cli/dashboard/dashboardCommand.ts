@@ -13,7 +13,7 @@ import { UsageError } from "../UsageError.ts";
 import { visibleLine } from "../visibleText.ts";
 import { DashboardServer } from "./DashboardServer.ts";
 import { FleetWatch } from "./FleetWatch.ts";
-import { type PodName, observeStory } from "./observeHistory.ts";
+import { type PodName, observeHistory } from "./observeHistory.ts";
 import { openBrowser } from "./openBrowser.ts";
 
 /** What `dashboard --help` prints. */
@@ -60,13 +60,13 @@ async function run(args: readonly string[], terminal: Terminal): Promise<number>
   const { api, names } = openCluster(values, terminal);
   const signal = terminal.interrupted();
   const search = new CoreSearch();
-  const look = async (ended: AbortSignal) =>
+  const readFleet = async (ended: AbortSignal) =>
     planFleet(await observeStatus(api, { clock: systemClock, namespace, search, signal: ended }), names);
   let server: DashboardServer | undefined;
   try {
-    const fleets = new FleetWatch({ clock: systemClock, look, first: await look(signal) });
-    const readStory = async (pod: PodName, gone: AbortSignal) => observeStory(api, pod, gone);
-    server = await serve({ port, assets: pageAssets, fleets, readStory });
+    const fleets = new FleetWatch({ clock: systemClock, readFleet, first: await readFleet(signal) });
+    const readHistory = async (pod: PodName, gone: AbortSignal) => observeHistory(api, pod, gone);
+    server = await serve({ port, assets: pageAssets, fleets, readHistory });
     terminal.stdout(
       `The dashboard of context ${visibleLine(names.context)} is at ${server.url} until Ctrl-C.\n`,
     );

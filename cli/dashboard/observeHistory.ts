@@ -6,9 +6,9 @@ import { DeadlineError, withDeadline } from "../../lib/runtime/withDeadline.ts";
 import type { ClusterApi } from "../cluster/openCluster.ts";
 import { eventTime, readPodEvents } from "../cluster/podEvents.ts";
 import { readLogLine } from "../LogLine.ts";
-import type { Story, StoryLine } from "../page/Fleet.ts";
+import type { PodHistory, HistoryLine } from "../page/Fleet.ts";
 
-type StoryApi = Pick<ClusterApi, "list" | "lines">;
+type HistoryApi = Pick<ClusterApi, "list" | "lines">;
 
 export interface PodName {
   readonly namespace: string;
@@ -16,21 +16,21 @@ export interface PodName {
 }
 
 /** Maximum number of log lines read, and of lines shown in total. */
-const most = 200;
+const maxLines = 200;
 
 /** Maximum bytes read from a log, because any pod can write long lines. */
 const limitBytes = "262144";
 
 /** Maximum characters shown per line. */
-const longest = 1_000;
+const maxLineLength = 1_000;
 
 const deadline = 10_000;
 
-async function readLog(api: StoryApi, pod: PodName, signal: AbortSignal): Promise<readonly StoryLine[]> {
+async function readLog(api: HistoryApi, pod: PodName, signal: AbortSignal): Promise<readonly HistoryLine[]> {
   const path = resourcePath({ apiVersion: "v1", kind: "Pod", ...pod, subresource: "log" });
-  const query = { container: names.container, tailLines: String(most), limitBytes };
+  const query = { container: names.container, tailLines: String(maxLines), limitBytes };
   return withDeadline(systemClock, deadline, signal, async (ended) => {
-    const lines: StoryLine[] = [];
+    const lines: HistoryLine[] = [];
     for await (const line of api.lines({ path, query }, ended)) {
       const { event, level = "", text, time } = readLogLine(line) ?? {};
       if (time !== undefined && event !== undefined && text !== undefined)
@@ -40,7 +40,11 @@ async function readLog(api: StoryApi, pod: PodName, signal: AbortSignal): Promis
   });
 }
 
-async function readEvents(api: StoryApi, pod: PodName, signal: AbortSignal): Promise<readonly StoryLine[]> {
+async function readEvents(
+  api: HistoryApi,
+  pod: PodName,
+  signal: AbortSignal,
+): Promise<readonly HistoryLine[]> {
   const events = await readPodEvents(api, pod, { signal });
   return events.map((event) => ({
     time: eventTime(event),
@@ -50,11 +54,11 @@ async function readEvents(api: StoryApi, pod: PodName, signal: AbortSignal): Pro
   }));
 }
 
-/** Returns the lines of one part of the story, or why they are missing. */
+/** Returns the lines of one part of the history, or why they are missing. */
 async function attempt(
   what: string,
-  reading: Promise<readonly StoryLine[]>,
-): Promise<{ readonly lines: readonly StoryLine[]; readonly gap?: string }> {
+  reading: Promise<readonly HistoryLine[]>,
+): Promise<{ readonly lines: readonly HistoryLine[]; readonly gap?: string }> {
   try {
     return { lines: await reading };
   } catch (error) {
@@ -65,7 +69,11 @@ async function attempt(
 }
 
 /** A pod's recent history: its agent's log and its Events, newest first. */
-export async function observeStory(api: StoryApi, pod: PodName, signal: AbortSignal): Promise<Story> {
+export async function observeHistory(
+  api: HistoryApi,
+  pod: PodName,
+  signal: AbortSignal,
+): Promise<PodHistory> {
   const parts = await Promise.all([
     attempt("Its agent's log", readLog(api, pod, signal)),
     attempt("Its Events", readEvents(api, pod, signal)),
@@ -75,7 +83,7 @@ export async function observeStory(api: StoryApi, pod: PodName, signal: AbortSig
     .filter(({ time }) => !Number.isNaN(Date.parse(time)))
     .toSorted((a, b) => Date.parse(b.time) - Date.parse(a.time));
   return {
-    lines: lines.slice(0, most).map((line) => ({ ...line, text: line.text.slice(0, longest) })),
+    lines: lines.slice(0, maxLines).map((line) => ({ ...line, text: line.text.slice(0, maxLineLength) })),
     gaps: parts.flatMap(({ gap }) => gap ?? []),
   };
 }

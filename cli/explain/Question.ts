@@ -5,7 +5,7 @@ import { readWorkloadReference, type WorkloadReference } from "./findWorkload.ts
 export type Question =
   | { readonly pod: PodReference }
   | { readonly file: string }
-  /** `otherwise` is the other way to read the same words, as NAMESPACE/POD. */
+  /** `otherwise` is the same argument, read as NAMESPACE/POD. */
   | { readonly workload: WorkloadReference; readonly otherwise: PodReference | undefined };
 
 function readName(text: string, namespace: string | undefined): Question {

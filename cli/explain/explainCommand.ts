@@ -62,7 +62,7 @@ function liveSubject(live: ClusterPod): PodSubject {
   return { kind: "Pod", namespaceName: namespace, name, pod: live, live };
 }
 
-/** Live pods must be of one namespace. */
+/** All live pods must be in the same namespace. */
 async function explainSubjects(
   { api }: Cluster,
   subjects: readonly PodSubject[],
@@ -110,7 +110,7 @@ async function explainWorkload(
   return explainSubjects(cluster, [...templates, ...pods.map(liveSubject)]);
 }
 
-/** A pod in a namespace that is named like a kind, such as `jobs`, comes before a workload. */
+/** If a namespace is named like a kind, such as `jobs`, its pod takes precedence over a workload. */
 async function resolve({ api }: Cluster, question: Question): Promise<Question> {
   if (!("workload" in question) || !question.otherwise) return question;
   const { signal } = new AbortController();

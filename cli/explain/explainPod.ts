@@ -22,7 +22,7 @@ import type { PodObservation } from "./observePods.ts";
 import type { Explanation } from "./renderExplanation.ts";
 
 /** Skip reasons that are often intentional. */
-const meant: ReadonlySet<string> = new Set(["pod-disabled", "not-a-validator", "system-namespace"]);
+const intended: ReadonlySet<string> = new Set(["pod-disabled", "not-a-validator", "system-namespace"]);
 
 function namespaceLabels({ namespace }: PodObservation): Readonly<Record<string, string>> | undefined {
   if (namespace.state === "unknown") return undefined;
@@ -64,7 +64,7 @@ function ruleFindings(
   const action = reason === "namespace-not-enabled" ? enableStep(observation, step) : step;
   return [
     {
-      severity: meant.has(reason) ? "note" : "problem",
+      severity: intended.has(reason) ? "note" : "problem",
       code: reason,
       detail: decision.action === "reject" ? `the webhook denies it: ${detail}` : detail,
       ...(action === "" ? {} : { action }),
@@ -158,7 +158,7 @@ function knownLimits({ limits, live, pod, serverMinor }: PodObservation): { limi
   return { limits: live ? withoutUsage(limits.value, pod, serverMinor) : limits.value };
 }
 
-/** What admission warns of in a pod that has or gets an agent. */
+/** Admission warnings for a pod that has or gets an agent. */
 function cautionFindings(object: unknown, { settings }: InjectionContext): readonly Finding[] {
   const pod = readPod(object);
   return (pod ? findCautions(pod, settings) : []).map((caution) => ({ severity: "warning", ...caution }));

@@ -29,9 +29,9 @@ function describeVerdict({ kind, verdict, version = "unknown", mode, reason }: E
   return `${whose.replace(/is $/, "")}would be injected by version ${version}${how}`;
 }
 
-function renderOne(explanation: Explanation, told: ReadonlySet<string>): readonly string[] {
+function renderOne(explanation: Explanation, rendered: ReadonlySet<string>): readonly string[] {
   const { kind, namespace, name, findings } = explanation;
-  const own = findings.filter((finding) => !told.has(JSON.stringify(finding)));
+  const own = findings.filter((finding) => !rendered.has(JSON.stringify(finding)));
   return [
     visibleLine(`${kind} ${namespace}/${name}: ${describeVerdict(explanation)}`),
     ...renderFindings(own).map((line) => `  ${line}`),
@@ -47,10 +47,10 @@ export function renderExplanations(explanations: readonly Explanation[]): string
   );
   const shared = [...groups].filter(([, { length }]) => length > 1);
   const common = renderFindings(shared.flatMap(([, [finding]]) => finding ?? []));
-  const told = new Set(shared.map(([key]) => key));
+  const rendered = new Set(shared.map(([key]) => key));
   const lines = [
     ...(common.length === 0 ? [] : ["Several pods:", ...common.map((line) => `  ${line}`), ""]),
-    ...explanations.flatMap((explanation) => renderOne(explanation, told)),
+    ...explanations.flatMap((explanation) => renderOne(explanation, rendered)),
   ];
   return lines.join("\n");
 }

@@ -27,7 +27,7 @@ function newPod({ metadata, spec }: Pod, { name, namespaceName, claims = [] }: P
   } as KubeObject;
 }
 
-/** The server adds the agent itself, unless the manifests have yet to label the namespace. */
+/** The server adds the agent itself, unless the namespace gets its label only from these manifests. */
 function withAgent(pod: KubeObject, observation: PodObservation): KubeObject {
   const { namespaceLabels, namespaceName: namespace, installations, limits, serverMinor } = observation;
   if (!namespaceLabels) return pod;

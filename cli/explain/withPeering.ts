@@ -4,7 +4,7 @@ import { type Finding, sortFindings } from "../Finding.ts";
 import type { Status } from "../status/Status.ts";
 import type { Explanation } from "./renderExplanation.ts";
 
-/** `explain` says these itself, in more detail. */
+/** `explain` reports these itself, in more detail. */
 const explained: ReadonlySet<string> = new Set(["pod-not-injected", "agent-outdated"]);
 
 /** What keeps the status from comparing the pod with the list. */
@@ -18,12 +18,12 @@ function listFindings({ findings, unknown }: Status): readonly Finding[] {
 
 /** Adds what the status of its namespace says about a live pod: whether it is labeled, listed and connected. */
 export function withPeering(explanation: Explanation, pod: ClusterPod, status: Status): Explanation {
-  const said = new Set(explanation.findings.map(({ code }) => code));
+  const reported = new Set(explanation.findings.map(({ code }) => code));
   const isInjected = explanation.verdict === "injected";
   const added = [
     ...status.findings.filter((finding) => finding.pod === objectKey(pod)),
     ...(isInjected && isValidator(pod) ? listFindings(status) : []),
-  ].filter(({ code }) => !said.has(code) && !explained.has(code));
+  ].filter(({ code }) => !reported.has(code) && !explained.has(code));
   // The reason why a pod is not injected stays first.
   const first = explanation.findings.slice(0, isInjected ? 0 : 1);
   const rest = sortFindings([...explanation.findings.slice(first.length), ...added]);

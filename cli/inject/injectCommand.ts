@@ -87,8 +87,8 @@ function readPair(pair: string): readonly [string, string] {
 }
 
 /**
- * Builds the webhook's settings from `--set NAME=VALUE` and `--image`. An amount that makes no sense for an agent gives
- * way to the default, with a warning.
+ * Builds the webhook's settings from `--set NAME=VALUE` and `--image`. Replaces an implausible resource amount with the
+ * default, with a warning.
  * @throws UsageError, or ConfigurationError with every invalid value
  */
 function readInjectionSettings(

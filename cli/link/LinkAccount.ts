@@ -10,12 +10,12 @@ import { type ReaderOptions, readerObjects, tokenSecret } from "./linkReader.ts"
 
 /** How long to wait for kube-controller-manager to issue a token, and the polling interval, in milliseconds. */
 const tokenDeadline = 10_000;
-const pause = 200;
+const pollInterval = 200;
 
 interface AccountOptions extends ReaderOptions {
   /** Undefined: the token does not expire. */
   readonly expirationSeconds: number | undefined;
-  /** Tells the user one line. */
+  /** Prints one line for the user. */
   readonly say: (line: string) => void;
 }
 
@@ -44,7 +44,7 @@ export class LinkAccount {
     this.#objects = [...readerObjects(options), ...(isPermanent ? [tokenSecret(options)] : [])];
   }
 
-  /** Says what `open` would do, and only reads. */
+  /** Reports what `open` would do, without changing anything. */
   async preview(call: CallOptions): Promise<void> {
     const verbs = { absent: "create", seen: "update", unknown: "create or update" };
     for (const object of this.#objects)
@@ -77,7 +77,7 @@ export class LinkAccount {
 
   async #apply(object: KubeObject, created: KubeObject[], call: CallOptions): Promise<void> {
     const before = await this.#find(object, call);
-    // Noted before the request: one that gets no answer may still have stored the object.
+    // Record the object first, because a request that gets no response may still have stored it.
     if (before === "absent") created.push(object);
     try {
       await this.#api.apply(object, call);
@@ -119,10 +119,10 @@ export class LinkAccount {
 
   async #awaitToken(call: CallOptions): Promise<string> {
     const secret = tokenSecret(this.#options);
-    for (let waited = 0; waited < tokenDeadline; waited += pause) {
+    for (let waited = 0; waited < tokenDeadline; waited += pollInterval) {
       const { data } = await this.#api.get<Secret>(referenceTo(secret), call);
       if (data?.token) return Buffer.from(data.token, "base64").toString("utf8");
-      await systemClock.sleep(pause, call.signal);
+      await systemClock.sleep(pollInterval, call.signal);
     }
     throw new CommandError(
       `${describe(secret)} got no token within 10 s: use --expires, or see why kube-controller-manager made none`,

@@ -65,7 +65,7 @@ function parseExpires(text: string): number {
   return Math.floor(milliseconds / 1_000);
 }
 
-/** The https URL that the provisioner needs. Like kubectl, it takes `host:port` for one. @throws UsageError */
+/** The https URL that the provisioner needs. Like kubectl, it also accepts `host:port`. @throws UsageError */
 function parseServer(text: string, source: string): string {
   const address = text.includes("://") ? text.trim() : `https://${text.trim()}`;
   const url = URL.parse(address);

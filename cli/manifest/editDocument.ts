@@ -42,7 +42,7 @@ export function readAddition(base: readonly (string | number)[], operation: Json
   return last === "-" ? addition : { ...addition, key: last };
 }
 
-function says(text: string, format: ManifestDocument["format"], wanted: unknown): boolean {
+function parsesTo(text: string, format: ManifestDocument["format"], wanted: unknown): boolean {
   if (format === "json") {
     const [, json = text] = /^(?:---[^\n]*\n)?(.*)$/s.exec(text) ?? [];
     return isDeepStrictEqual(JSON.parse(json), wanted);
@@ -66,7 +66,7 @@ export function editDocument(
   if (!edits) return undefined;
   const text = applyEdits(source, edits, lineEnd);
   try {
-    return says(text, format, wanted) ? text : undefined;
+    return parsesTo(text, format, wanted) ? text : undefined;
   } catch {
     return undefined;
   }

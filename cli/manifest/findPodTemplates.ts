@@ -47,7 +47,7 @@ interface UnknownTemplate {
 }
 
 /** Maximum depth of the search for templates. */
-const deepest = 8;
+const maxDepth = 8;
 
 function isPodTemplate(value: Readonly<Record<string, unknown>>): boolean {
   const containers = readRecord(value["spec"])?.["containers"];
@@ -63,7 +63,7 @@ function isPodTemplate(value: Readonly<Record<string, unknown>>): boolean {
  * whole object, because it can be of any kind.
  */
 function findUnknownTemplates(object: unknown, path: readonly (string | number)[] = []): readonly string[] {
-  if (path.length > deepest) return [];
+  if (path.length > maxDepth) return [];
   if (Array.isArray(object))
     return (object as unknown[]).flatMap((item, index) => findUnknownTemplates(item, [...path, index]));
   const record = readRecord(object);

@@ -97,7 +97,7 @@ export interface Validator {
   readonly version: string;
   /** For its own view. */
   readonly facts: readonly Fact[];
-  /** `NAMESPACE/POD`, used to request its story. Absent if it has no story. */
+  /** `NAMESPACE/POD`, used to request its history. Absent if it has none. */
   readonly pod?: string | undefined;
 }
 
@@ -109,14 +109,14 @@ export interface Outage {
 }
 
 /** A validator's recent history, newest first. */
-export interface Story {
-  readonly lines: readonly StoryLine[];
+export interface PodHistory {
+  readonly lines: readonly HistoryLine[];
   /** What could not be read, and why. */
   readonly gaps: readonly string[];
 }
 
 /** A line of the agent's log, or a Kubernetes Event about the pod. */
-export interface StoryLine {
+export interface HistoryLine {
   /** RFC 3339. */
   readonly time: string;
   /** The event's name, or the Event's reason. */

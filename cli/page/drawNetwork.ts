@@ -67,7 +67,7 @@ export function drawMark(state: Validator["state"], width: number): Markup {
 function drawValidator(validator: Validator, place: Place, { spacing }: Ring, isChosen: boolean): Markup {
   const { id, core, leads, state } = validator;
   const width = Math.min(14, Math.max(2.6, round(spacing * 0.66)));
-  const said = `${id}: ${core}${leads ? ", its agent publishes the list" : ""}`;
+  const title = `${id}: ${core}${leads ? ", its agent publishes the list" : ""}`;
   const reach = Math.max(4, Math.min(spacing, 30));
   return markup(
     "g",
@@ -76,7 +76,7 @@ function drawValidator(validator: Validator, place: Place, { spacing }: Ring, is
       "data-validator": id,
       transform: `translate(${round(place.x)} ${round(place.y)}) rotate(${round((place.angle * 180) / Math.PI)})`,
     },
-    markup("title", {}, said),
+    markup("title", {}, title),
     // A mark may be only three pixels wide, so the pointer target is larger.
     markup("rect", { class: "reach", x: -14, y: round(-reach / 2), width: 34, height: round(reach) }),
     drawMark(state, width),

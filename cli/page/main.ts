@@ -1,5 +1,5 @@
 import { linkTo, renderFindings } from "./findings.ts";
-import type { Fleet, Outage, Story } from "./Fleet.ts";
+import type { Fleet, Outage, PodHistory } from "./Fleet.ts";
 import { renderHeader, renderNetworks } from "./overview.ts";
 import { showMarkup } from "./showMarkup.ts";
 import { renderValidators, type TableView } from "./validatorTable.ts";
@@ -23,7 +23,7 @@ let table: TableView = { words: "", onlyProblems: false, order: "" };
 /** The hovered or focused validator. */
 let pointed: string | undefined;
 
-let story: Story | string | undefined;
+let podHistory: PodHistory | string | undefined;
 
 /** The id of the validator in the URL's fragment, or an empty string. */
 function opened(address: string = location.href): string {
@@ -41,7 +41,7 @@ function show(): void {
   const side = (all: Fleet) =>
     id === ""
       ? [renderFindings(all), all.networks.length > 0 ? renderValidators(all, table, chosen) : ""]
-      : [renderValidator(all, id, story)];
+      : [renderValidator(all, id, podHistory)];
   showMarkup(document.body, [
     renderHeader(fleet, outage, isLive),
     {
@@ -58,34 +58,34 @@ function show(): void {
     focused.focus({ preventScroll: true });
 }
 
-async function askStory(pod: string): Promise<Story | string> {
+async function fetchHistory(pod: string): Promise<PodHistory | string> {
   if (!isLive) return "kubectl stellar-peers dashboard shows its log and Events.";
   try {
     const answer = await fetch(`story?pod=${encodeURIComponent(pod)}`);
-    if (answer.ok) return (await answer.json()) as Story;
+    if (answer.ok) return (await answer.json()) as PodHistory;
   } catch {
     // The server has stopped, which the header already shows.
   }
   return "Its log and Events can't be read now.";
 }
 
-/** Shows the story of the opened validator, unless another one was opened meanwhile. */
-async function tell(): Promise<void> {
+/** Shows the history of the opened validator, unless another one was opened meanwhile. */
+async function showHistory(): Promise<void> {
   const id = opened();
   const pod = fleet?.networks.flatMap(({ validators }) => validators).find((one) => one.id === id)?.pod;
   if (pod === undefined) return;
-  const told = await askStory(pod);
+  const fetched = await fetchHistory(pod);
   if (opened() !== id) return;
-  story = told;
+  podHistory = fetched;
   show();
 }
 
 /** Shows the view for the current URL. Focuses the validator's title, or its row after its view closes. */
 function open(closed?: string): void {
-  story = undefined;
+  podHistory = undefined;
   pointed = undefined;
   show();
-  void tell();
+  void showHistory();
   const row = closed === undefined ? null : document.getElementById(`row ${closed}`);
   const place = opened() === "" ? row?.querySelector("a") : document.getElementById("validator-title");
   place?.focus();
@@ -100,7 +100,7 @@ function follow(): void {
     fleet = JSON.parse(data) as Fleet;
     outage = undefined;
     show();
-    void tell();
+    void showHistory();
   });
   source.addEventListener("outage", ({ data }: MessageEvent<string>) => {
     outage = JSON.parse(data) as Outage;

@@ -57,7 +57,7 @@ function renderNetwork(network: Network, chosen: string | undefined): Markup {
 }
 
 /** The placeholder shown when there are no networks. */
-function renderNobody({ isListKnown }: Fleet): Markup {
+function renderPlaceholder({ isListKnown }: Fleet): Markup {
   const [title, text, command] = isListKnown
     ? [
         "No validators yet",
@@ -100,7 +100,7 @@ export function renderNetworks(fleet: Fleet, chosen: string | undefined): Markup
     "div",
     { id: "networks" },
     ...(networks.length === 0
-      ? [renderNobody(fleet)]
+      ? [renderPlaceholder(fleet)]
       : [...networks.map((one) => renderNetwork(one, chosen)), markup("ul", { class: "legend" }, ...legend)]),
     markup(
       "section",

@@ -1,6 +1,6 @@
 import { neighborsOf } from "./layOutRing.ts";
 import { linkTo, renderFindings } from "./findings.ts";
-import type { Fact, Fleet, Network, Story, StoryLine, Validator } from "./Fleet.ts";
+import type { Fact, Fleet, Network, PodHistory, HistoryLine, Validator } from "./Fleet.ts";
 import { type Content, type Markup, markup } from "./Markup.ts";
 
 /** Renders names and values, and omits empty values. */
@@ -39,7 +39,7 @@ function renderPeers(network: Network, index: number): Markup {
   return markup("ul", { class: "peers" }, ...items);
 }
 
-function renderLine({ isWarning, name, text, time }: StoryLine): Markup {
+function renderLine({ isWarning, name, text, time }: HistoryLine): Markup {
   return markup(
     "li",
     { class: isWarning && "wrong" },
@@ -49,21 +49,25 @@ function renderLine({ isWarning, name, text, time }: StoryLine): Markup {
   );
 }
 
-function renderStory({ pod }: Validator, story: Story | string | undefined): readonly Content[] {
+function renderHistory({ pod }: Validator, podHistory: PodHistory | string | undefined): readonly Content[] {
   if (pod === undefined)
     return [markup("p", { class: "note" }, "It has no agent in this cluster, so there is no log.")];
-  if (story === undefined) return [markup("p", { class: "note" }, "Reading its log and Events …")];
-  if (typeof story === "string") return [markup("p", { class: "note" }, story)];
-  const { gaps, lines } = story;
+  if (podHistory === undefined) return [markup("p", { class: "note" }, "Reading its log and Events …")];
+  if (typeof podHistory === "string") return [markup("p", { class: "note" }, podHistory)];
+  const { gaps, lines } = podHistory;
   return [
     ...gaps.map((gap) => markup("p", { class: "note" }, gap)),
     lines.length === 0 && gaps.length === 0 ? markup("p", { class: "note" }, "No recent activity.") : "",
-    markup("ol", { class: "story" }, ...lines.map(renderLine)),
+    markup("ol", { class: "history" }, ...lines.map(renderLine)),
   ];
 }
 
-/** One validator's state, peers and recent history. If the story is unavailable, `story` is a message. */
-export function renderValidator(fleet: Fleet, id: string, story: Story | string | undefined): Markup {
+/** One validator's state, peers and recent history. If the history is unavailable, `podHistory` is a message. */
+export function renderValidator(
+  fleet: Fleet,
+  id: string,
+  podHistory: PodHistory | string | undefined,
+): Markup {
   const network = fleet.networks.find(({ validators }) => validators.some((one) => one.id === id));
   const index = network?.validators.findIndex((one) => one.id === id) ?? -1;
   const validator = network?.validators[index];
@@ -88,6 +92,6 @@ export function renderValidator(fleet: Fleet, id: string, story: Story | string 
     renderFacts([...facts, ["namespace", namespace], ["cluster", cluster], ["network", network.name]]),
     ...(neighborsOf(network, index).size > 0 ? [markup("h3", {}, "Peers"), renderPeers(network, index)] : []),
     markup("h3", {}, "Log and Events"),
-    ...renderStory(validator, story),
+    ...renderHistory(validator, podHistory),
   );
 }

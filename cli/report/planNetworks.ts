@@ -111,7 +111,7 @@ function linksOf(
 
 const unknownNetwork = "network unknown";
 
-const apartWords: Partial<Record<FindingCode, string>> = {
+const apartLabels: Partial<Record<FindingCode, string>> = {
   "validator-not-listed": "not in the list",
   "no-peers-planned": "given no peers",
   "node-id-shared": "shares its node id",
@@ -131,7 +131,7 @@ function podMembers(
     findings
       .filter(isApart)
       .toReversed()
-      .map(({ code, pod = "" }) => [pod, apartWords[code] ?? code]),
+      .map(({ code, pod = "" }) => [pod, apartLabels[code] ?? code]),
   );
   const absent = new Set(findings.flatMap(({ code, pod }) => (code === "validator-not-listed" && pod) || []));
   const about = (pod: string): Omit<Subject, "peer"> => ({
@@ -157,7 +157,7 @@ function podMembers(
   return [...listed, ...unlisted];
 }
 
-/** A StellarNode names a public network. Any other is taken to be the only private one of its namespace. */
+/** A StellarNode names only public networks. For any other, this assumes the only private network in its namespace. */
 function networkOfNode({ metadata, spec }: StellarNode, members: readonly Member[]): string {
   const named = typeof spec?.network === "string" ? publicNetwork(spec.network) : undefined;
   if (named !== undefined) return named;

@@ -10,7 +10,7 @@ export const reportPaths = {
   peers: "/peers?fullkeys=true",
 } as const;
 
-/** What a Core says about itself and its network. Validators are named by their public keys. */
+/** What a Core reports about itself and its network. Validators are named by their public keys. */
 export interface CoreReport {
   readonly key: string;
   /** The network's passphrase. */
@@ -19,11 +19,11 @@ export interface CoreReport {
   readonly startedOn: string;
   readonly ledger: number;
   readonly ledgerAgeSeconds: number;
-  /** Core's own words on a catch-up; empty if there is none. */
+  /** Core's description of its catch-up; empty if there is none. */
   readonly catchUp: string;
   /** The quorum sets of this Core, of the validators in it, and so on, as far as Core knows them. */
   readonly sets: ReadonlyMap<string, QuorumSet>;
-  /** The last ledger about which it heard from each validator. Leaves out those that are missing or disagree. */
+  /** The last ledger on which Core heard each validator vote. Omits validators that are missing or disagree. */
   readonly heard: ReadonlyMap<string, number>;
   /** Its authenticated peers. */
   readonly peers: readonly string[];

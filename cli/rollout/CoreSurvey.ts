@@ -34,7 +34,7 @@ export interface Survey {
 }
 
 interface SurveyOptions {
-  /** Where pods may be listed. Absent: everywhere. */
+  /** The namespace in which the user may list pods. Absent: all namespaces. */
   readonly namespace: string | undefined;
   /** The pods of the plan. Validators that are labeled with another public network are not asked. */
   readonly targets: readonly ClusterPod[];
@@ -42,7 +42,7 @@ interface SurveyOptions {
 }
 
 /** Number of Cores that are asked at once. */
-const width = 16;
+const concurrency = 16;
 
 const deadline = 5_000;
 
@@ -65,7 +65,7 @@ export class CoreSurvey {
       for (const [index, pod] of queue)
         validators[index] = { name: objectKey(pod), pod, core: await this.#ask(pod, context) };
     };
-    await Promise.all(Array.from({ length: width }, work));
+    await Promise.all(Array.from({ length: concurrency }, work));
     for (const { core, name } of validators)
       if (core.state === "answers") this.#names.set(core.report.key, name);
     const heardSince = this.#noteChanges(validators);

@@ -1,19 +1,22 @@
 import { readRecord } from "../../lib/contract/readFields.ts";
 
-/** Whom a Core trusts: `threshold` of the members must agree. A member is a validator's public key or an inner set. */
+/**
+ * The validators that a Core trusts: `threshold` of the members must agree. A member is a validator's public key or an
+ * inner set.
+ */
 export interface QuorumSet {
   readonly threshold: number;
   readonly members: readonly (string | QuorumSet)[];
 }
 
 /** MAXIMUM_QUORUM_NESTING_LEVEL (src/scp/QuorumSetUtils.cpp, v27.1.0). */
-const deepest = 4;
+const maxDepth = 4;
 
 /** Reads `{t, v}` as `/quorum` writes it (LocalNode::toJson, v27.1.0). Undefined if any part is invalid. */
 export function readQuorumSet(value: unknown, depth = 0): QuorumSet | undefined {
   const { t: threshold, v: entries } = readRecord(value) ?? {};
   if (typeof threshold !== "number" || !Number.isSafeInteger(threshold) || threshold < 1) return undefined;
-  if (!Array.isArray(entries) || depth > deepest) return undefined;
+  if (!Array.isArray(entries) || depth > maxDepth) return undefined;
   const members = entries.map((entry: unknown) =>
     typeof entry === "string" ? entry : readQuorumSet(entry, depth + 1),
   );

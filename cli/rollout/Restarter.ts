@@ -12,8 +12,8 @@ import {
   isUp,
   neighborsOf,
   type RestartDecision,
-  standsStill,
-  standstillSeconds,
+  isStalled,
+  stalledAfterSeconds,
 } from "./decideRestart.ts";
 import { decideReturn } from "./decideReturn.ts";
 import { observeOwner } from "./observeOwner.ts";
@@ -47,7 +47,7 @@ interface Removal {
 /** Milliseconds for which a Core may not answer, or a budget may forbid an eviction, before the rollout stops. */
 const grace = 30_000;
 
-/** The same for the Core of a new pod, which may prepare its database before it listens. */
+/** The grace period for the Core of a new pod, which may prepare its database before it listens. */
 const startGrace = 600_000;
 
 const askAdvice =
@@ -73,7 +73,7 @@ export class Restarter {
   readonly #options: RestarterOptions;
   readonly #context: RolloutContext;
   readonly #pending: Set<RestartStep>;
-  /** Removals that were sent. One that got no answer may have taken effect. */
+  /** Removals that were requested. A request that got no response may have taken effect. */
   readonly #sent = new Map<RestartStep, Removal>();
 
   constructor(steps: readonly RestartStep[], options: RestarterOptions, context: RolloutContext) {
@@ -138,11 +138,11 @@ export class Restarter {
       throw new CommandError(
         `${step.name} can never be spared: ${reason}; add validators, or use --force to stop the network while it restarts`,
       );
-    if (verdict === "unknown") return { ...waiting, doubt: { grace, advice: askAdvice } };
+    if (verdict === "unknown") return { ...waiting, giveUp: { grace, advice: askAdvice } };
     return verdict === "wait" ? waiting : this.#remove(target, step, survey, reason);
   }
 
-  /** Another rollout or a person was faster. Its replacement must still come back before the next pod goes. */
+  /** Another rollout or a person was faster. Its replacement must still come back before the next pod is restarted. */
   #removedByOthers(step: RestartStep): Removal {
     this.#options.onProgress(step, "started", "the pod was removed meanwhile");
     return {
@@ -190,7 +190,8 @@ export class Restarter {
       else await api.evict({ ...address, uid: eviction.uid }, options);
     } catch (error) {
       const budget = describeBudget(error);
-      if (budget !== undefined) return { pod: name, waiting: budget, doubt: { grace, advice: budgetAdvice } };
+      if (budget !== undefined)
+        return { pod: name, waiting: budget, giveUp: { grace, advice: budgetAdvice } };
       if (error instanceof ApiError && [404, 409].includes(error.status))
         return { pod: name, waiting: error.message };
       throw error;
@@ -222,21 +223,21 @@ export class Restarter {
         return { done: true };
       }
       stillSince = this.#needsOthers(found.done, survey) ? (stillSince ?? clock.monotonic()) : undefined;
-      if (clock.monotonic() - (stillSince ?? Infinity) >= standstillSeconds * 1_000) return { done: false };
+      if (clock.monotonic() - (stillSince ?? Infinity) >= stalledAfterSeconds * 1_000) return { done: false };
       const obstacle = describeObstacle(found.done);
-      const doubt = found.done.core.state === "unknown" && {
-        doubt: { grace: startGrace, advice: askAdvice },
+      const giveUp = found.done.core.state === "unknown" && {
+        giveUp: { grace: startGrace, advice: askAdvice },
       };
-      return { pod: step.name, waiting: obstacle ?? reason, ...doubt };
+      return { pod: step.name, waiting: obstacle ?? reason, ...giveUp };
     };
     return waitFor(step.name, check, this.#context);
   }
 
-  /** True if the new pod's network stands still, and another pod of it may be restarted. */
+  /** True if the new pod's network is stalled, and another pod of it may be restarted. */
   #needsOthers(validator: Validator, survey: Survey): boolean {
     const neighbors = neighborsOf(validator, survey);
     const network = [validator, ...neighbors];
-    if (validator.core.state !== "answers" || network.some(isUp) || !standsStill(network)) return false;
+    if (validator.core.state !== "answers" || network.some(isUp) || !isStalled(network)) return false;
     return [...this.#targets(survey)].some(
       ([target, step]) => neighbors.includes(target) && this.#decide(target, step, survey).verdict === "go",
     );
@@ -262,7 +263,7 @@ export class Restarter {
       throw new CommandError(
         `${validator.name}: the new pod has no agent; see why with: kubectl stellar-peers explain ${validator.name}`,
       );
-    // Until Core answers, its state says more.
+    // Until Core responds, its state is the more useful reason.
     if (validator.core.state === "down" || validator.core.state === "booting") return { done: validator };
     const answer = await askAgent(validator.pod, this.#context);
     if (answer.state === "seen") return { done: validator };

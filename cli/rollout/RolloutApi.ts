@@ -6,7 +6,7 @@ import type { ClusterApi } from "../cluster/openCluster.ts";
 /** The API calls of a rollout. */
 export type RolloutApi = KubeApi & ClusterApi & Pick<ClusterClient, "forwardPod">;
 
-/** What the steps of a rollout work with. */
+/** The dependencies of a rollout's steps. */
 export interface RolloutContext {
   readonly api: RolloutApi;
   readonly clock: Clock;

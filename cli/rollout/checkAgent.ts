@@ -26,7 +26,7 @@ function connected({ peers }: AgentReport): number {
   return peers.filter(({ state }) => state === "connected").length;
 }
 
-/** In what way a new agent is not yet as well as the old one was; undefined if it is. */
+/** How the new agent is less healthy than the old one was; undefined if it is not. */
 export function findRegression(old: AgentReport, now: AgentReport): string | undefined {
   if (old.view && !now.view) return "the new agent knows no peers yet";
   if (old.view?.source === "picture" && now.view?.source !== "picture")

@@ -23,7 +23,7 @@ function onPods(verb: string, namespace: string, subresource?: string): Right {
   return { verb, group: "", resource: "pods", namespace, ...(subresource && { subresource }) };
 }
 
-/** The rights that the steps need, beyond those that planning them took. */
+/** The permissions that the steps need in addition to those for planning. */
 function rightsFor(
   steps: readonly Step[],
   { asked, disableEviction, leaseNamespace }: Reach,
@@ -55,7 +55,7 @@ function describe({ namespace, resource, subresource, verb }: Right): string {
   return `${verb} ${resource}${subresource ? `/${subresource}` : ""} in ${namespace}`;
 }
 
-/** Asks the API server for every right first, so that no rollout stops halfway for one. @throws CommandError */
+/** Checks all permissions first, so that a missing one can't stop a rollout halfway. @throws CommandError */
 export async function checkRights(
   steps: readonly Step[],
   reach: Reach,

@@ -11,7 +11,7 @@ export interface RestartDecision {
 }
 
 /** Seconds without a ledger after which a network counts as stopped, not as slow. */
-export const standstillSeconds = 60;
+export const stalledAfterSeconds = 60;
 
 /** Milliseconds for which a new pod whose Core does not run yet counts as starting, not as down. */
 const startingFor = 10 * 60_000;
@@ -26,7 +26,7 @@ export function isUp(validator: Validator): boolean {
   return report !== undefined && isClosing(report);
 }
 
-/** The other validators that may be of its network: by passphrase if both Cores answer, or else by label. */
+/** The other validators that may be on its network: by passphrase if both Cores answer, or else by label. */
 export function neighborsOf(target: Validator, { validators }: Survey): readonly Validator[] {
   return validators.filter((other) => {
     if (other === target) return false;
@@ -41,11 +41,11 @@ export function answering(validators: readonly Validator[]): readonly NamedCore[
   );
 }
 
-/** True if none of these Cores has closed a ledger for a while, and none is on its way to one. */
-export function standsStill(validators: readonly Validator[]): boolean {
+/** True if none of these Cores has closed a ledger for a while, and none is catching up. */
+export function isStalled(validators: readonly Validator[]): boolean {
   return answering(validators).every(
     ({ report: { ledger, ledgerAgeSeconds, state } }) =>
-      state !== "Catching up" && (ledger <= 1 || ledgerAgeSeconds >= standstillSeconds),
+      state !== "Catching up" && (ledger <= 1 || ledgerAgeSeconds >= stalledAfterSeconds),
   );
 }
 
@@ -65,9 +65,9 @@ function isReturning(validator: Validator, now: number): boolean {
   return !isUp(validator) && now - Date.parse(pod.metadata.creationTimestamp ?? "") < startingFor;
 }
 
-/** Without a ledger there is no quorum to protect, but only a missing agent is a reason to hope for a restart. */
+/** Without a ledger there is no quorum to protect, but a restart can help only a pod that lacks an agent. */
 function decideWithoutLedgers(target: Validator, neighbors: readonly Validator[]): RestartDecision {
-  if (!standsStill([target, ...neighbors]))
+  if (!isStalled([target, ...neighbors]))
     return { verdict: "wait", reason: `no Core closes ledgers, but that may pass: ${describeState(target)}` };
   return isInjected(target.pod)
     ? {

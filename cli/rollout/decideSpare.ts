@@ -8,7 +8,7 @@ export interface NamedCore {
   readonly report: CoreReport;
 }
 
-/** `wait`: not as things are now. `never`: not even with every other validator up. */
+/** `wait`: the network can't spare the Core now. `never`: it can't even with every other validator up. */
 export interface SpareDecision {
   readonly verdict: "go" | "wait" | "never";
   readonly reason: string;
@@ -17,36 +17,42 @@ export interface SpareDecision {
 interface SpareQuestion {
   /** The Core to restart. */
   readonly target: NamedCore;
-  /** The other Cores of its network in this cluster that answer. At least one of all closes ledgers. */
+  /** The other responding Cores of its network in this cluster. The target or one of these closes ledgers. */
   readonly others: readonly NamedCore[];
-  /** Validators count only if they were heard about this ledger or a later one. */
+  /** Validators count only if a Core heard them vote on this ledger or a later one. */
   readonly heardSince: number;
   /** Pod names for the keys of Cores that no longer answer. */
   readonly names?: ReadonlyMap<string, string>;
 }
 
-const needsNobody: QuorumSet = { threshold: 0, members: [] };
+const emptySet: QuorumSet = { threshold: 0, members: [] };
 
-/** Stands for all peers outside the cluster, which are assumed to reach each other. */
+/** Represents all peers outside the cluster, which are assumed to reach each other. */
 const outside = "";
 
-/** A Core's own word on its quorum set replaces what others heard. */
+/** The quorum set that a Core reports for itself overrides what other Cores report for it. */
 function knownSets(cores: readonly CoreReport[]): ReadonlyMap<string, QuorumSet> {
   const all = cores.flatMap(({ sets }) => [...sets]);
   const own = cores.flatMap(({ key, sets }) => [...sets].filter(([other]) => other === key));
   return new Map([...all, ...own]);
 }
 
-/** The validators that need `key` even if all others are up. Those with an unknown quorum set get the benefit. */
+/**
+ * The validators that need `key` even if all others are up. Assumes that a validator with an unknown quorum set needs
+ * no others.
+ */
 function dependents(key: string, sets: ReadonlyMap<string, QuorumSet>): readonly string[] {
   const everyone = [...new Set([...sets.keys(), ...[...sets.values()].flatMap(keysOf)])];
-  const assumed = new Map(everyone.map((one) => [one, sets.get(one) ?? needsNobody]));
+  const assumed = new Map(everyone.map((one) => [one, sets.get(one) ?? emptySet]));
   const rest = everyone.filter((one) => one !== key);
   const [before, after] = [largestQuorum(assumed, everyone), largestQuorum(assumed, rest)];
   return rest.filter((one) => before.has(one) && !after.has(one) && sets.has(one));
 }
 
-/** The validators that `from` reaches over the connections of `cores`, none of them to `without`. Cores pass messages on. */
+/**
+ * The validators that `from` reaches over the connections of `cores`, without passing through `without`. Cores relay
+ * messages.
+ */
 function reachable(
   from: CoreReport,
   cores: readonly NamedCore[],
@@ -88,7 +94,7 @@ function describeMissing(viewer: CoreReport, heard: readonly string[], question:
   return missing.length === 0 ? "" : `; missing: ${describe(missing, question)}`;
 }
 
-/** Why a remaining Core can't do without the target now. */
+/** Why a remaining Core needs the target now. */
 function objectionOf({ name, report }: NamedCore, question: SpareQuestion): string | undefined {
   const { others, target } = question;
   const reachesNow = reachable(report, [target, ...others]);
@@ -101,7 +107,7 @@ function objectionOf({ name, report }: NamedCore, question: SpareQuestion): stri
   return `${name} reaches ${describe(lost, question)} only through it`;
 }
 
-/** Why validators that can't be asked, such as those outside the cluster, can't do without the target now. */
+/** Why validators that can't be queried, such as those outside the cluster, need the target now. */
 function objectionOfRest(question: SpareQuestion): string | undefined {
   const { report } = question.target;
   if (!isClosing(report)) return undefined;

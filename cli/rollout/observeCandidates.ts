@@ -30,7 +30,10 @@ interface Candidates {
 
 const viewerAdvice = "ask for the rights that docs/rollout.md lists";
 
-/** Every release, with settings that can be read: guessed ones would make every agent look outdated, or none. */
+/**
+ * Reads every release. Its settings must be readable, because guessed settings would make every agent look outdated, or
+ * none.
+ */
 async function readInstallations({ api, signal }: RolloutContext): Promise<readonly Installation[]> {
   const found = await observeInstallations(api, signal);
   if (found.state === "unknown") throw new CommandError(`${found.detail}; ${viewerAdvice}`);

@@ -7,7 +7,7 @@ import type { RolloutContext } from "./RolloutApi.ts";
 export interface Owner {
   /** Why nothing would replace the pod, or why that is not certain. */
   readonly obstacle?: string;
-  /** What the next pod is made from. */
+  /** The template of the next pod. */
   readonly template?: Wire<V1PodTemplateSpec>;
   /** It creates a pod only while those with lower ordinals are ready. */
   readonly isOrdered?: boolean;
@@ -16,7 +16,7 @@ export interface Owner {
 /** A StatefulSet, or a ReplicaSet, which has a subset of its fields. */
 type Workload = KubeObject & Wire<V1StatefulSet>;
 
-function judgeWorkload(pod: ClusterPod, { kind, metadata, spec }: Workload): Owner {
+function readWorkload(pod: ClusterPod, { kind, metadata, spec }: Workload): Owner {
   const subject = `${kind} ${metadata.name}`;
   if (metadata.deletionTimestamp !== undefined) return { obstacle: `${subject} is being deleted` };
   const isSet = kind === "StatefulSet";
@@ -28,7 +28,7 @@ function judgeWorkload(pod: ClusterPod, { kind, metadata, spec }: Workload): Own
   };
 }
 
-/** Reads a pod's controller. One of another kind than StatefulSet and ReplicaSet is trusted to replace its pods. */
+/** Reads a pod's controller. Assumes that any kind other than StatefulSet and ReplicaSet replaces its pods. */
 export async function observeOwner(
   pod: ClusterPod,
   { api, signal }: Pick<RolloutContext, "api" | "signal">,
@@ -43,5 +43,5 @@ export async function observeOwner(
   if (found.state === "unknown") return { obstacle: `${kind} ${name} can't be read: ${found.detail}` };
   if (found.state === "absent" || found.value.metadata.uid !== uid)
     return { obstacle: `${kind} ${name} is gone` };
-  return judgeWorkload(pod, found.value);
+  return readWorkload(pod, found.value);
 }

@@ -38,7 +38,7 @@ export interface PlanOptions {
   readonly namespace?: string | undefined;
 }
 
-/** Why a new pod in this one's place would get no agent; undefined if it would get one. */
+/** Why this pod's replacement would get no agent; undefined if it would get one. */
 function findNoAgent(candidate: Candidate): { readonly reason: string; readonly detail: string } | undefined {
   const { installation, limits, namespaceLabels, owner, pod, serverMinor } = candidate;
   const next = owner.template ?? pod;
@@ -56,7 +56,7 @@ function findNoAgent(candidate: Candidate): { readonly reason: string; readonly 
   return isSelected ? undefined : { reason: "not-selected", detail: "no release of the chart selects it" };
 }
 
-/** Reasons for which a pod is without an agent on purpose. */
+/** Skip reasons that are intentional. */
 const intended: ReadonlySet<string> = new Set(["namespace-not-enabled", "pod-disabled", "not-selected"]);
 
 function planPod(candidate: Candidate, options: PlanOptions): Step | undefined {
@@ -94,7 +94,7 @@ function planPod(candidate: Candidate, options: PlanOptions): Step | undefined {
   if (noAgent && intended.has(noAgent.reason)) return undefined;
   const settings = deployedSettings(installation);
   const decision = decideUpgrade(pod, settings);
-  // Only a restart adds a variable. Where none is asked for or possible, the image is still upgraded in place.
+  // Only a restart adds a variable. If no restart is requested or possible, the image is still upgraded in place.
   if (decision.action !== "restart" && !isInTemplate && !noAgent && missingDropPeers(pod, settings)) {
     const step = restart("its pod lacks DROP_PEERS, so its agent drops no peer");
     if (step.action === "restart" || decision.action === "none") return step;

@@ -118,8 +118,8 @@ async function ask(question: string, terminal: Terminal, signal: AbortSignal): P
   return /^y(es)?$/i.test((await terminal.readLine(signal)).trim());
 }
 
-/** What the command runs against. */
-interface Surroundings {
+/** The command's dependencies. */
+interface RolloutEnvironment {
   readonly clock: Clock;
   readonly open: (
     choice: ClusterChoice,
@@ -131,7 +131,7 @@ interface Surroundings {
 export async function rollout(
   args: readonly string[],
   terminal: Terminal,
-  { clock, open }: Surroundings,
+  { clock, open }: RolloutEnvironment,
 ): Promise<number> {
   const { format, timeout, yes = false, ...chosen } = readOptions(args);
   const { api } = open(chosen, terminal);

@@ -21,7 +21,7 @@ export interface RolloutOptions extends PlanOptions, PodScope, RestartOptions {
   readonly dryRun: boolean;
   /** Shown to other rollouts as the holder of the Lease. */
   readonly user: string;
-  /** Shows text that is about no single pod. */
+  /** Prints text that is not about a single pod. */
   readonly print: (text: string) => void;
   readonly confirm: (question: string) => Promise<boolean>;
 }
@@ -48,7 +48,7 @@ async function openSurvey(
   });
 }
 
-/** What a restart would meet now. */
+/** Whether the pod could be restarted now, and why. */
 async function describeOutlook(
   { pod }: RestartStep,
   survey: Survey,
@@ -68,7 +68,7 @@ async function describeOutlook(
   return budget ? `${outlook}; ${budget}: see --disable-eviction` : outlook;
 }
 
-/** An image that already fails in one pod, as after a rollout that was killed, is not given to another. */
+/** Refuses an image that already fails in another pod, as it may after a killed rollout. */
 function refuseFailingImage(image: string, candidates: readonly Candidate[]): void {
   for (const { pod } of candidates) {
     const reason = statusOf(pod, names.container)?.state?.waiting?.reason;

@@ -11,11 +11,11 @@ import type { UpgradeStep } from "./planRollout.ts";
 import type { RolloutContext } from "./RolloutApi.ts";
 import { type Check, waitFor } from "./waitFor.ts";
 
-/** Milliseconds for the kubelet to pull an image and for the agent to become as well as the old one. */
-const comesUpWithin = 300_000;
+/** Milliseconds for the kubelet to pull an image and for the agent to become as healthy as the old one. */
+const startTimeout = 300_000;
 
 /** Milliseconds for the old agent to run again. */
-const returnsWithin = 60_000;
+const rollbackTimeout = 60_000;
 
 const fieldManager = "kubectl-stellar-peers";
 
@@ -37,7 +37,7 @@ export async function askAgent(pod: ClusterPod, { api, signal }: RolloutContext)
   return answer ?? { state: "unreachable", detail: "the pod has no agent" };
 }
 
-/** Changes this pod and no other of its name. */
+/** Patches this pod, and never a replacement with the same name. */
 function patchPod(pod: ClusterPod, change: object, { api, signal }: RolloutContext): Promise<ClusterPod> {
   const body = [{ op: "test", path: "/metadata/uid", value: pod.metadata.uid }, change];
   return api.patch<ClusterPod>(referenceTo(pod), { type: "json", body }, { signal, fieldManager });
@@ -58,7 +58,7 @@ function setVersion(pod: ClusterPod, version: string, context: RolloutContext): 
   return patchPod(pod, change, context);
 }
 
-/** `before`: the pod at the moment of the change. `old`: what the old agent said. */
+/** `before`: the pod at the moment of the change. `old`: the old agent's report. */
 async function checkNewAgent(
   before: ClusterPod,
   old: AgentAnswer,
@@ -80,9 +80,9 @@ async function checkNewAgent(
   return { done: answer.value };
 }
 
-/** Sets the old image again, even after Ctrl-C, and says how that ended. Never rejects. */
-async function putBack(pod: ClusterPod, image: string, interrupted: RolloutContext): Promise<string> {
-  const context = { ...interrupted, signal: new AbortController().signal, timeout: returnsWithin };
+/** Restores the old image, even after Ctrl-C, and describes the result. Never rejects. */
+async function rollBack(pod: ClusterPod, image: string, interrupted: RolloutContext): Promise<string> {
+  const context = { ...interrupted, signal: new AbortController().signal, timeout: rollbackTimeout };
   const name = objectKey(pod);
   context.say(name, `putting ${image} back`);
   const containerOf = (one: ClusterPod): string | undefined => statusOf(one, names.container)?.containerID;
@@ -113,9 +113,9 @@ async function putBack(pod: ClusterPod, image: string, interrupted: RolloutConte
 }
 
 /**
- * Changes the image of a pod's agent, which restarts that container alone, and waits until the new agent is as well as
- * the old one. Only then does it mark the pod as upgraded. Resolves with a line for the user.
- * @throws CommandError after it has put the old image back
+ * Changes the image of a pod's agent, which restarts that container alone, and waits until the new agent is as healthy
+ * as the old one. Only then does it mark the pod as upgraded. Resolves with a line for the user.
+ * @throws CommandError after it has restored the old image
  */
 export async function upgradeInPlace(step: UpgradeStep, context: RolloutContext): Promise<string> {
   const { image, name, version } = step;
@@ -131,15 +131,16 @@ export async function upgradeInPlace(step: UpgradeStep, context: RolloutContext)
   let report: AgentReport;
   try {
     const before = await setImage(pod, image, context);
-    const timeout = context.timeout === Infinity ? comesUpWithin : context.timeout;
+    const timeout = context.timeout === Infinity ? startTimeout : context.timeout;
     report = await waitFor(name, () => checkNewAgent(before, old, context), { ...context, timeout });
   } catch (error) {
     const message = error instanceof Error ? error.message : String(error);
     const known = error instanceof CommandError ? message : `${name}: ${message}`;
     const why = context.signal.aborted ? `${name}: interrupted` : known;
-    throw new CommandError(`${why}; ${await putBack(pod, former, context)}`, { cause: error });
+    throw new CommandError(`${why}; ${await rollBack(pod, former, context)}`, { cause: error });
   }
-  // The chart does not know the version of a webhook whose image the values name. It is released with its agent.
+  // The chart does not know the webhook's version if the values set its image. The webhook and the agent share a
+  // version.
   await setVersion(pod, version === "unknown" ? report.version : version, context);
   return `upgraded in place: agent ${report.version} answers, Core is ${describeCore(report.core)}`;
 }

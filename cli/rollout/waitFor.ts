@@ -9,7 +9,7 @@ export type Check<T> =
       readonly pod: string;
       readonly waiting: string;
       /** Set if waiting is unlikely to help: the wait ends when such results last for `grace` milliseconds. */
-      readonly doubt?: { readonly grace: number; readonly advice: string };
+      readonly giveUp?: { readonly grace: number; readonly advice: string };
     };
 
 /** Milliseconds before a progress line repeats with other numbers. */
@@ -30,24 +30,24 @@ export async function waitFor<T>(
   { clock, say, signal, timeout }: RolloutContext,
 ): Promise<T> {
   const begun = clock.monotonic();
-  let doubtedAt: number | undefined;
-  let said = { shape: "", at: 0 };
+  let stuckSince: number | undefined;
+  let reported = { shape: "", at: 0 };
   for (;;) {
     const result = await check().catch((error: unknown): Check<T> => {
       if (!(error instanceof ApiError) || !error.transient || error.status === 401) throw error;
       return { pod: subject, waiting: `the API server: ${error.message}` };
     });
     if ("done" in result) return result.done;
-    const { doubt, pod, waiting } = result;
+    const { giveUp, pod, waiting } = result;
     const now = clock.monotonic();
-    doubtedAt = doubt && (doubtedAt ?? now);
-    if (doubt && now - (doubtedAt ?? now) >= doubt.grace)
-      throw new CommandError(`${pod}: ${waiting}; ${doubt.advice}`);
+    stuckSince = giveUp && (stuckSince ?? now);
+    if (giveUp && now - (stuckSince ?? now) >= giveUp.grace)
+      throw new CommandError(`${pod}: ${waiting}; ${giveUp.advice}`);
     if (now - begun >= timeout)
       throw new CommandError(`${pod}: timed out after ${timeout / 1_000} s: ${waiting}`);
     const shape = `${pod} ${waiting.replaceAll(/\d+/g, "")}`;
-    if (shape !== said.shape || now - said.at >= Math.max(repeatAfter, 6 * pauseAfter(now - begun))) {
-      said = { shape, at: now };
+    if (shape !== reported.shape || now - reported.at >= Math.max(repeatAfter, 6 * pauseAfter(now - begun))) {
+      reported = { shape, at: now };
       say(pod, `waiting: ${waiting}`);
     }
     await clock.sleep(Math.ceil(Math.min(pauseAfter(now - begun), timeout - (now - begun))), signal);

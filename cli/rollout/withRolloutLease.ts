@@ -24,8 +24,8 @@ export async function withRolloutLease(
   const identity = `${user}/${randomUUID().slice(0, 8)}`;
   const election = new NestedAbort(signal);
   let outcome: Promise<void> | undefined;
-  const tell = (_fields: LogFields, message: string): void => say(subject, message);
-  const log: Log = { debug: () => undefined, info: () => undefined, warn: tell, error: tell };
+  const report = (_fields: LogFields, message: string): void => say(subject, message);
+  const log: Log = { debug: () => undefined, info: () => undefined, warn: report, error: report };
   const hold = async (term: AbortSignal): Promise<void> => {
     try {
       await work({ ...context, signal: term });

@@ -41,7 +41,7 @@ export interface StatusObservation {
   readonly copies: Observed<readonly ConfigMap[]>;
   /** Pods that are validators, request an agent or have one. */
   readonly pods: Observed<readonly ClusterPod[]>;
-  /** Pods that look like Core and have none of our labels. Absent if nobody searched. */
+  /** Pods that look like Core and have none of our labels. Absent if no search ran. */
   readonly unlabeledPods?: Observed<readonly ClusterPod[]>;
   /** The responses of these pods' agents, by `namespace/pod`. */
   readonly agents: ReadonlyMap<string, AgentAnswer>;

@@ -183,7 +183,7 @@ const listVariables: ReadonlySet<string> = new Set(
   [discoveryNamespaces, discoverySelector, discoverySource, staticPeers].map(({ variable }) => variable),
 );
 
-/** Pods that would publish another list than a new pod, because of their outdated settings. */
+/** Pods that would publish a different list than a new pod, because of their outdated settings. */
 function withOutdatedDiscovery({ pods, settings }: StatusObservation): ReadonlySet<string> {
   const outdated = seenItems(pods).filter((pod) =>
     changedSettings(pod, settings).some(({ variable }) => listVariables.has(variable)),

@@ -12,13 +12,13 @@ import type { StatusObservation } from "./StatusObservation.ts";
 import { type UnlistedValidators, unlistedValidators } from "./unlistedValidators.ts";
 
 interface AssessedPods extends UnlistedValidators {
-  /** Pods whose agent can't answer for a reason that a finding gives, as `namespace/pod`. */
+  /** Pods whose agent can't respond for a reason that another finding reports, as `namespace/pod`. */
   readonly stuck: ReadonlySet<string>;
 }
 
 /**
- * Follows each pod on its way to its peers: labeled, started, injected, listed, connected. Findings come in that order,
- * so causes precede their effects. `peers` is undefined if the list can't be used; the namespaces `others` have another
+ * Checks each pod's stages in order: labeled, started, injected, listed, connected. Findings come in that order, so
+ * causes precede their effects. `peers` is undefined if the list can't be used; the namespaces `others` have another
  * release's list.
  */
 export function assessPods(

@@ -63,7 +63,7 @@ function webhookStatus({ configuration, entry, deployment }: Installation): Webh
 }
 
 function unknownParts(observation: StatusObservation): readonly StatusPart[] {
-  const looks: readonly (readonly [StatusPart, { readonly state: string }])[] = [
+  const reads: readonly (readonly [StatusPart, { readonly state: string }])[] = [
     ["webhooks", observation.installations],
     ["list", observation.list],
     ["leader", observation.lease],
@@ -74,7 +74,7 @@ function unknownParts(observation: StatusObservation): readonly StatusPart[] {
     ["pods", observation.pods],
     ["links", observation.links],
   ];
-  const parts = looks.filter(([, { state }]) => state === "unknown").map(([part]) => part);
+  const parts = reads.filter(([, { state }]) => state === "unknown").map(([part]) => part);
   const isSilenced = [...observation.agents.values()].some(({ state }) => state === "forbidden");
   return isSilenced || observation.pods.state === "unknown" ? [...parts, "agents"] : parts;
 }

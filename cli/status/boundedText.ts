@@ -1,6 +1,6 @@
 /** Limits on string and array lengths. An agent stays below them, but any pod may respond. */
-export const longestText = 1_000;
+export const maxTextLength = 1_000;
 
 export function text(value: unknown): string {
-  return typeof value === "string" ? value.slice(0, longestText) : "";
+  return typeof value === "string" ? value.slice(0, maxTextLength) : "";
 }

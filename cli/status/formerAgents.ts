@@ -14,7 +14,7 @@ export function isFormerStatus(status: unknown): boolean {
   return version === "0.1.0" && documents !== undefined;
 }
 
-/** The parts of a report that such an agent gives in another form. */
+/** The parts of a report that have a different form in format 1. */
 export function readFormerStatus(status: unknown): FormerReport {
   const { revision, peers } = readFields(readFields(status)["apply"]);
   const { seen, applied, confirmed } = readFields(revision);
@@ -24,7 +24,7 @@ export function readFormerStatus(status: unknown): FormerReport {
   };
 }
 
-/** Its reasons for dialing nobody, whatever the health of its Core (0eaf7cd, assess.ts). */
+/** The reasons why such an agent dials no peer, regardless of its Core's health (0eaf7cd, assess.ts). */
 const obstacles = new Set(["network-disagrees", "network-ambiguous", "no-own-entry", "no-document"]);
 
 /** Reports an agent that ignores peers which a current agent would dial. Only agents of format 1 have `heldBack`. */

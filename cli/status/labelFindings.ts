@@ -11,7 +11,7 @@ import { looksLikeCore } from "./looksLikeCore.ts";
 import type { StatusObservation } from "./StatusObservation.ts";
 import { workloadOf } from "./workloadOf.ts";
 
-/** The labels of a namespace, as far as they matter: one that lacks ours is not read. */
+/** A namespace's labels. Namespaces without our label are not read, so they count as unlabeled. */
 export function labelsOfNamespace(
   { namespaces }: StatusObservation,
   name: string,
@@ -88,9 +88,9 @@ function isWanting(pod: ClusterPod): boolean {
 }
 
 /**
- * Finds Cores that are left out for want of a label, and misspelled labels of namespaces. `disabled`, on a pod or a
- * namespace, says that this is intended. `listed` tells validators that agents find although their namespace is not
- * enabled.
+ * Finds Cores that are left out because they lack a label, and misspelled labels of namespaces. `disabled`, on a pod or
+ * a namespace, says that this is intended. `listed` identifies validators that agents find although their namespace is
+ * not enabled.
  */
 export function labelFindings(
   observation: StatusObservation,

@@ -8,7 +8,7 @@ const peerPort = 11_625;
 /** Programs that run a captive Core or read one, and so may have its ports or its name. */
 const companion = /horizon|rpc|galexie|exporter/;
 
-/** Values of the label node-type that say on purpose that a Core is no validator. */
+/** Values of the label node-type that explicitly mark a Core as not a validator. */
 const otherTypes = /^(horizon|sorobanrpc|watcher)$/i;
 
 /** The last part of an image's path, without tag and digest. */

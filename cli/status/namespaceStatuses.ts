@@ -79,14 +79,14 @@ function copyFinding({ name, copy, revision }: NamespaceStatus, current: string)
 }
 
 function visibilityFindings(observation: StatusObservation): readonly Finding[] {
-  const looks = [
+  const reads = [
     ["namespaces", observation.namespaces],
     ["copies of the list", observation.copies],
     ["pods", observation.pods],
     ["EndpointSlices", observation.endpointSlices],
   ] as const;
-  return looks.flatMap(([what, look]): Finding[] =>
-    look.state === "unknown" ? [notVisible(what, look.detail)] : [],
+  return reads.flatMap(([what, observed]): Finding[] =>
+    observed.state === "unknown" ? [notVisible(what, observed.detail)] : [],
   );
 }
 

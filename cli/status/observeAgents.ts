@@ -8,7 +8,7 @@ import { injectionVariables } from "../../webhook/inject/injectionSettings.ts";
 import { hasEnded } from "../../webhook/inject/Pod.ts";
 import type { ClusterApi } from "../cluster/openCluster.ts";
 import { agentVariable, isInjected } from "../cluster/podContainers.ts";
-import { longestText } from "./boundedText.ts";
+import { maxTextLength } from "./boundedText.ts";
 import { isFormerStatus } from "./formerAgents.ts";
 import { type AgentReport, readAgentReport } from "./readAgentReport.ts";
 
@@ -31,7 +31,7 @@ export type AgentAnswer =
   | { readonly state: "unreachable" | "forbidden"; readonly detail: string };
 
 /** Number of agents queried concurrently. */
-const width = 16;
+const concurrency = 16;
 
 const deadline = 5_000;
 
@@ -46,7 +46,7 @@ function answersFor(answer: unknown, { metadata }: ClusterPod): string | undefin
 /** Whether the user may query the agents in a namespace. Checks once per namespace; a failed check counts as no. */
 function rightsToAsk(api: ClusterApi, signal: AbortSignal): (namespace: string) => Promise<boolean> {
   const known = new Map<string, Promise<boolean>>();
-  const look = async (namespace: string): Promise<boolean> => {
+  const checkAccess = async (namespace: string): Promise<boolean> => {
     const right = { verb: "get", group: "", resource: "pods", subresource: "proxy", namespace };
     try {
       return await api.may(right, { signal, deadline });
@@ -57,7 +57,7 @@ function rightsToAsk(api: ClusterApi, signal: AbortSignal): (namespace: string) 
     }
   };
   return (namespace) => {
-    const answer = known.get(namespace) ?? look(namespace);
+    const answer = known.get(namespace) ?? checkAccess(namespace);
     known.set(namespace, answer);
     return answer;
   };
@@ -67,7 +67,7 @@ function rightsToAsk(api: ClusterApi, signal: AbortSignal): (namespace: string) 
 function findMismatch(answer: unknown): { readonly mismatch?: string } {
   if (isFormerStatus(answer) || validateStatus(answer)) return {};
   const { instancePath = "", message = "" } = validateStatus.errors?.[0] ?? {};
-  return { mismatch: `/status${instancePath} ${message}`.slice(0, longestText) };
+  return { mismatch: `/status${instancePath} ${message}`.slice(0, maxTextLength) };
 }
 
 interface Asking {
@@ -94,7 +94,7 @@ async function ask(pod: ClusterPod, { api, mayAsk, signal }: Asking): Promise<Ag
   } catch (error) {
     signal.throwIfAborted();
     if (!(error instanceof ApiError)) throw error;
-    const detail = error.message.slice(0, longestText);
+    const detail = error.message.slice(0, maxTextLength);
     if (error.status !== 403) return { state: "unreachable", detail };
     if (!(await mayAsk(namespace))) return { state: "forbidden", detail };
     return {
@@ -120,6 +120,6 @@ export async function observeAgents(
     for (let pod = queue.shift(); pod; pod = queue.shift())
       answers.set(`${pod.metadata.namespace ?? ""}/${pod.metadata.name ?? ""}`, await ask(pod, asking));
   };
-  await Promise.all(Array.from({ length: width }, work));
+  await Promise.all(Array.from({ length: concurrency }, work));
   return answers;
 }

@@ -75,12 +75,12 @@ class StatusReader {
 
   /** A Lease may look expired only because of clock skew, so in that case this waits for the next renewal. */
   async lease(name: string, namespace: string): Promise<Pick<StatusObservation, "lease" | "isLeaseRenewed">> {
-    const look = () => this.one<Lease>("coordination.k8s.io/v1", "Lease", name, namespace);
-    const first = await look();
+    const read = () => this.one<Lease>("coordination.k8s.io/v1", "Lease", name, namespace);
+    const first = await read();
     if (first.state !== "seen" || !first.value.spec?.holderIdentity) return { lease: first };
     if (readRenewal(first.value, this.#clock.now()).isRecent) return { lease: first };
     await this.#clock.sleep(renewalWait, this.#signal);
-    const lease = await look();
+    const lease = await read();
     const { resourceVersion } = first.value.metadata;
     const isLeaseRenewed = lease.state === "seen" && lease.value.metadata.resourceVersion !== resourceVersion;
     return { lease, isLeaseRenewed };
@@ -117,7 +117,10 @@ class StatusReader {
 }
 
 /** If releases can't be read, we look in the chart's default location, so a missing object proves nothing. */
-function judgeAbsence<T>(found: Observed<T>, installations: StatusObservation["installations"]): Observed<T> {
+function qualifyAbsence<T>(
+  found: Observed<T>,
+  installations: StatusObservation["installations"],
+): Observed<T> {
   if (found.state !== "absent" || installations.state !== "unknown") return found;
   return { state: "unknown", detail: "it is not there, but the release may be in another namespace" };
 }
@@ -151,8 +154,8 @@ export async function observeStatus(api: ClusterApi, question: StatusQuestion): 
     settings,
     ...(namespace === undefined ? {} : { onlyNamespace: namespace }),
     installations,
-    list: judgeAbsence(list, installations),
-    lease: judgeAbsence(lease, installations),
+    list: qualifyAbsence(list, installations),
+    lease: qualifyAbsence(lease, installations),
     ...renewal,
     stellarNodes: await reader.stellarNodes(),
     endpointSlices: await reader.all<KubeObject>(slices, {

@@ -17,8 +17,8 @@ function namespaceOf(pod: string): string {
 }
 
 /**
- * The validators that are certainly on each network, as `namespace/pod` or by their entry's name. A Core's own passphrase
- * outranks its entry. A private network's name alone proves nothing, and matches no network here.
+ * The validators that are certainly on each network, as `namespace/pod` or by their entry's name. A Core's own
+ * passphrase overrides its entry. A private network's name alone proves nothing, and matches no network here.
  */
 function validatorsByNetwork(
   { pods }: StatusObservation,
@@ -83,8 +83,8 @@ function noPeersFindings(
 /** One finding for each pod with the node id, however many agents noticed it. */
 function nodeIdFindings(reports: Reports): readonly Finding[] {
   const shared = [...reports.values()].flatMap(({ sharedNodeIds = [] }) => sharedNodeIds);
-  return [...Map.groupBy(shared, ({ nodeId }) => nodeId)].flatMap(([nodeId, sightings]) => {
-    const pods = [...new Set(sightings.flatMap((one) => one.pods))].toSorted();
+  return [...Map.groupBy(shared, ({ nodeId }) => nodeId)].flatMap(([nodeId, reported]) => {
+    const pods = [...new Set(reported.flatMap((one) => one.pods))].toSorted();
     const action =
       new Set(pods.map(namespaceOf)).size > 1
         ? `if one namespace is a restored copy, stop its validators or give them other seeds, and take it out: kubectl label --overwrite namespace NAMESPACE ${labels.injection}=disabled`

@@ -32,7 +32,7 @@ function entriesByPod(peers: readonly Peer[]): ReadonlyMap<string, string> {
 
 /**
  * For each network, the listed validators that its agents know, with the keys that their Cores showed in a handshake.
- * Static peers are not of the fleet. A network without any known key is left out.
+ * Static peers are not part of the fleet. A network without any known key is left out.
  */
 export function preferredKeys(
   reports: ReadonlyMap<string, AgentReport>,
@@ -44,13 +44,13 @@ export function preferredKeys(
   const networks = Map.groupBy(reports, ([, { coreNetwork, network }]) => coreNetwork ?? network);
   return [...networks.values()]
     .flatMap((agents): readonly PreferredKeys[] => {
-      const sightings = agents
+      const reported = agents
         .flatMap(([pod, report]) => [
           { name: entries.get(pod) ?? "", key: report.nodeId },
           ...report.peers.map((peer) => ({ name: nameOf(peer), key: peer.nodeId })),
         ])
         .filter(({ name }) => listed.has(name));
-      const known = [...Map.groupBy(sightings, ({ name }) => name)]
+      const known = [...Map.groupBy(reported, ({ name }) => name)]
         .map(([name, own]) => {
           const [key, other] = new Set(own.map((one) => one.key ?? "").filter((one) => publicKey.test(one)));
           return { name, ...(key !== undefined && other === undefined && { key }) };

@@ -67,7 +67,7 @@ export interface AgentReport extends DeprecatedAgentFields, ReportedPeering {
   readonly lastError?: string;
 }
 
-const longestList = 10_000;
+const maxListLength = 10_000;
 
 function optional<K extends string>(key: K, value: unknown): Partial<Record<K, string>> {
   return text(value) === "" ? {} : ({ [key]: text(value) } as Record<K, string>);
@@ -106,7 +106,7 @@ function readDiffers(value: unknown): Pick<ReportedView, "differs"> {
   return typeof seconds === "number" ? { differs: { seconds, count: count(entries) } } : {};
 }
 
-/** Undefined for an older agent, and while an agent waits for its first picture. */
+/** Undefined for an older agent, and while an agent waits for its first view. */
 function readView(value: unknown): ReportedView | undefined {
   const { source, reason, hash, addressHash, differs } = readFields(value);
   if (text(source) === "" || text(hash) === "") return undefined;
@@ -159,7 +159,7 @@ export function readAgentReport(value: unknown): AgentReport | undefined {
     ...(isFormerStatus(value) && readFormerStatus(value)),
     core: readCore(core),
     ...(quorum && { quorum }),
-    peers: Array.isArray(applied["peers"]) ? applied["peers"].slice(0, longestList).map(readPeer) : [],
+    peers: Array.isArray(applied["peers"]) ? applied["peers"].slice(0, maxListLength).map(readPeer) : [],
     ...optional("nodeId", applied["nodeId"]),
     ...readDrops(applied["drops"]),
     ...readPeering(value),

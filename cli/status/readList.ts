@@ -12,7 +12,9 @@ export interface ReadList {
   readonly list?: ListStatus;
   /** Absent: the list can't be seen or used. */
   readonly peers?: readonly Peer[];
-  /** The hashes of views that agree with it: its own, that with today's names of networks, and that without any. */
+  /**
+   * The view hashes that match the list: its own, the hash with current network names, and the hash without networks.
+   */
   readonly hashes?: readonly string[];
   readonly findings: readonly Finding[];
 }

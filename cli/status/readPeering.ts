@@ -3,7 +3,7 @@ import { readFields, readList } from "../../lib/contract/readFields.ts";
 import type { SharedAddress, SharedNodeId } from "../../lib/contract/status/AgentStatus.ts";
 import { text } from "./boundedText.ts";
 
-/** A code of the agent's, which may be of another version, and its sentence. */
+/** A reason code and its description. An agent of another version may use unknown codes. */
 export interface ReportedReason {
   readonly reason: string;
   readonly detail: string;
@@ -15,7 +15,7 @@ export interface ReportedOmission extends ReportedReason {
   readonly name: string;
 }
 
-/** What an agent's `/status` says about Cores that should be connected and are not planned, or not in a useful way. */
+/** The parts of an agent's `/status` that explain why a Core has missing or wrong peers. */
 export interface ReportedPeering {
   /** The network by Core's own passphrase, whatever the list calls it. */
   readonly coreNetwork?: string;
@@ -23,7 +23,7 @@ export interface ReportedPeering {
   readonly listed?: boolean;
   readonly omission?: ReportedReason;
   readonly noPeers?: ReportedReason;
-  /** A sample of all that the agent leaves out. */
+  /** A sample of the agent's omissions. */
   readonly omissions?: readonly ReportedOmission[];
   /** It counts only its own namespace: by its setting, or because it may not read namespaces. */
   readonly confined?: true;
@@ -33,10 +33,10 @@ export interface ReportedPeering {
   readonly sharedAddresses?: readonly SharedAddress[];
 }
 
-const longestSample = 200;
+const maxSampleLength = 200;
 
 function sample(value: unknown): readonly Readonly<Record<string, unknown>>[] {
-  return readList(value).slice(0, longestSample).map(readFields);
+  return readList(value).slice(0, maxSampleLength).map(readFields);
 }
 
 function readReason(value: unknown): ReportedReason {
@@ -74,7 +74,7 @@ export function readPeering(status: unknown): ReportedPeering {
   }));
   const sharedNodeIds = sample(apply["sharedNodeIds"]).map(({ nodeId, pods }) => ({
     nodeId: text(nodeId),
-    pods: readList(pods).slice(0, longestSample).map(text),
+    pods: readList(pods).slice(0, maxSampleLength).map(text),
   }));
   const failures = Object.values(readFields(readFields(readFields(status)["discovery"])["failures"]))
     .slice(0, 5)

@@ -22,15 +22,15 @@ const codes = {
   unknown: undefined,
 } as const satisfies Record<RefusalReason, FindingCode | undefined>;
 
-/** The findings that PREFERRED_PEER_KEYS cures. */
-export const curedByKeys: ReadonlySet<FindingCode> = new Set([
+/** The findings that PREFERRED_PEER_KEYS fixes. */
+export const fixedByKeys: ReadonlySet<FindingCode> = new Set([
   "outbound-slots-full",
   "drop-did-not-help",
   "preferred-peers-only",
   "peer-refuses",
 ]);
 
-/** Peers that get a finding each, of one agent. */
+/** Maximum number of peers per agent that get their own finding. */
 const shown = 5;
 
 /** An agent of another version may report other codes. */
@@ -44,8 +44,8 @@ function causeOf({
 }: ReportedPeer): { code: FindingCode; reason: RefusalReason } | undefined {
   if (!planned || !refusal || !isKeyOf(codes, refusal.reason)) return undefined;
   const { noDrop, reason } = refusal;
-  const isInVain = noDrop === "backoff" && (reason === "slots-full" || reason === "unknown");
-  const code = isInVain ? "drop-did-not-help" : codes[reason];
+  const hasDropFailed = noDrop === "backoff" && (reason === "slots-full" || reason === "unknown");
+  const code = hasDropFailed ? "drop-did-not-help" : codes[reason];
   return code && { code, reason };
 }
 
@@ -66,7 +66,7 @@ function findingOf(pod: string, peer: ReportedPeer): Finding | undefined {
   const name = [peer.cluster, peer.namespace, peer.name].filter(Boolean).join("/");
   const steps = [
     refusalCures[reason],
-    ...(curedByKeys.has(code) ? ["kubectl stellar-peers status prints the PREFERRED_PEER_KEYS line"] : []),
+    ...(fixedByKeys.has(code) ? ["kubectl stellar-peers status prints the PREFERRED_PEER_KEYS line"] : []),
     ...(noDrop === "disabled"
       ? [
           `to let the agent drop a peer, set agent.dropPeers or the annotation ${annotations.dropPeers} to ${code === "dead-connection" ? "dead or auto" : "auto"}, and restart the pod`,

@@ -4,7 +4,7 @@ import type { Verdict } from "../Verdict.ts";
 import { visibleLine } from "../visibleText.ts";
 import { describeCore, describeProgress, describeQuorum, describeSource } from "./plainWords.ts";
 import { renderPreferredKeys } from "./preferredKeys.ts";
-import { curedByKeys } from "./refusalFindings.ts";
+import { fixedByKeys } from "./refusalFindings.ts";
 import type { AgentStatus, ListStatus, NamespaceStatus, Status, StatusPart } from "./Status.ts";
 
 /** Aligns cells in columns that fit their content. The first row is the heading. */
@@ -127,9 +127,9 @@ function isWell({ copy, barePods }: NamespaceStatus): boolean {
   return ["original", "current", "other"].includes(copy) && barePods === 0;
 }
 
-/** The PREFERRED_PEER_KEYS of each network where that cures a finding, or with `all` of every network. */
+/** The PREFERRED_PEER_KEYS of each network where that fixes a finding, or with `all` of every network. */
 function keyLines({ agents, findings, preferredPeerKeys = [] }: Status, all: boolean): readonly string[] {
-  const pods = new Set(findings.filter(({ code }) => curedByKeys.has(code)).map(({ pod }) => pod));
+  const pods = new Set(findings.filter(({ code }) => fixedByKeys.has(code)).map(({ pod }) => pod));
   const networks = new Set(
     agents.flatMap((agent) =>
       agent.answers && pods.has(agent.pod) ? [agent.network ?? agent.coreNetwork ?? ""] : [],
@@ -141,7 +141,7 @@ function keyLines({ agents, findings, preferredPeerKeys = [] }: Status, all: boo
 }
 
 /** Maximum number of agents that `--problems` lists, so that a large fleet fits on a screen. */
-const mostTroubled = 10;
+const maxProblemAgents = 10;
 
 /** Renders a status as text, problems first. */
 export function renderStatus(status: Status, { wide = false, problems = false }: StatusView = {}): string {
@@ -157,7 +157,7 @@ export function renderStatus(status: Status, { wide = false, problems = false }:
     ? `nothing is wrong with ${status.namespaces.length} namespaces`
     : "no namespace is enabled";
   const well = problems ? `nothing is wrong with ${status.agents.length} agents` : "";
-  const rows = problems && !wide ? mostTroubled : Infinity;
+  const rows = problems && !wide ? maxProblemAgents : Infinity;
   const lines = [
     ...(headlines[verdict] ?? []),
     ...renderFindings(findings, wide),

@@ -26,7 +26,7 @@ export function isBare(pod: ClusterPod, release: Installation | undefined): bool
   );
 }
 
-/** Judges the pod alone. `explain` also reads the namespace's limits, the server's version and the webhook's history. */
+/** Checks only the pod. `explain` also reads the namespace's limits, the server's version and the webhook's history. */
 function bareFinding(pod: ClusterPod, release: Installation | undefined): Finding {
   const { namespace = "", name = "" } = pod.metadata;
   const context = {

@@ -144,8 +144,8 @@ export interface UnlistedValidators {
 }
 
 /**
- * Compares the validator pods of enabled namespaces, and the StellarNodes, with the list. `isSkipped` tells the pods that
- * another finding explains, or that belong in another release's list.
+ * Compares the validator pods of enabled namespaces, and the StellarNodes, with the list. `isSkipped` identifies the
+ * pods that another finding explains, or that belong in another release's list.
  */
 export function unlistedValidators(
   observation: StatusObservation,

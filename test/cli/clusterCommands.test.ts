@@ -108,7 +108,7 @@ describe("against an API server", () => {
       ],
     );
     const { output: shown } = await run(["explain", "-f", "-"], text);
-    assert.equal(shown.match(/webhook-not-ready: /g)?.length, 1, "a problem of the webhook is told once");
+    assert.equal(shown.match(/webhook-not-ready: /g)?.length, 1, "a problem of the webhook is reported once");
     assert.match(
       shown,
       /^StellarNode new\/validator: the pod that the operator makes from it is not injected/m,
@@ -286,7 +286,7 @@ describe("against an API server", () => {
     assert.deepEqual((JSON.parse(terminal.output) as Status).list?.revision, "3.7");
   });
 
-  test("status --watch that is interrupted during a look is no failure", async () => {
+  test("status --watch that is interrupted during a poll is no failure", async () => {
     const terminal = new RecordedTerminal("", { KUBECONFIG: join(directory, "kubeconfig") });
     const running = runCommandLine(["status", "--watch"], terminal);
     terminal.interruption.abort();

@@ -148,7 +148,7 @@ describe("the commands on a real API server, with the chart installed", { skip: 
     await control.kubectl(["create", "serviceaccount", "person", "-n", system]);
     const directory = await mkdtemp(join(tmpdir(), "viewer-"));
     const kubeconfig = join(directory, "kubeconfig");
-    const lookAs = async (account: string) => {
+    const statusAs = async (account: string) => {
       const token = (await control.kubectl(["create", "token", account, "-n", system])).trim();
       await writeFile(kubeconfig, kubeconfigText({ url: control.url, ca: control.ca, token }));
       const terminal = new RecordedTerminal();
@@ -156,12 +156,12 @@ describe("the commands on a real API server, with the chart installed", { skip: 
       return { code, status: JSON.parse(terminal.output) as Status };
     };
     try {
-      const stranger = await lookAs("person");
+      const stranger = await statusAs("person");
       assert.deepEqual([stranger.code, stranger.status.verdict], [exitCodes.unknown, "unknown"]);
       await eventually(
         "the chart's binding counts",
         patience,
-        async () => (await lookAs(release)).status.unknown.length === 0,
+        async () => (await statusAs(release)).status.unknown.length === 0,
       );
       const about = { kind: "Pod", namespace, name: "new" };
       const event = { apiVersion: "v1", kind: "Event", reason: "Tried", involvedObject: about };

@@ -8,7 +8,7 @@ import { after, before, describe, it } from "node:test";
 import { fileURLToPath } from "node:url";
 import { gunzipSync } from "node:zlib";
 import { parseAllDocuments } from "yaml";
-import type { Story } from "../../cli/page/Fleet.ts";
+import type { PodHistory } from "../../cli/page/Fleet.ts";
 import type { KubeObject } from "../../lib/kube/KubeObject.ts";
 import { eventually, longPatience } from "../lab/eventually.ts";
 import { MemoryPlane } from "../lab/stage/planes.ts";
@@ -126,7 +126,7 @@ describe("the command line in the demo's cluster", () => {
       const [line, said] = await Promise.all([once(logs.stdout, "data"), once(dashboard.stdout, "data")]);
       assert.match(String(line), /^\d{4}-/);
       const [, url] = /^The dashboard of context demo is at (\S+)/.exec(String(said)) ?? [];
-      const { gaps, lines } = (await (await fetch(`${url}story?pod=stellar/beta-0`)).json()) as Story;
+      const { gaps, lines } = (await (await fetch(`${url}story?pod=stellar/beta-0`)).json()) as PodHistory;
       assert.deepEqual(gaps, []);
       assert.ok(lines.some(({ name }) => name === "core.healthy"));
     } finally {

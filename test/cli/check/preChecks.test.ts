@@ -176,7 +176,7 @@ test("check --pre finds quotas that have too little left for the agents of all v
     metadata: { ...running.metadata, name },
     spec: { containers: [container] },
   }));
-  const look = async (free: string): Promise<readonly string[]> => {
+  const check = async (free: string): Promise<readonly string[]> => {
     const status = {
       hard: { "requests.memory": "1Gi" },
       used: { "requests.memory": `${1024 - Number(free)}Mi` },
@@ -196,8 +196,8 @@ test("check --pre finds quotas that have too little left for the agents of all v
     const checks = await preChecks({ api: api as ClusterApi, namespace: "stellar", options: { signal } });
     return checks.flatMap(({ findings }) => findings.map(({ detail }) => detail));
   };
-  assert.deepEqual(await look("192"), []);
-  assert.deepEqual(await look("100"), [
+  assert.deepEqual(await check("192"), []);
+  assert.deepEqual(await check("100"), [
     "ResourceQuota memory has 100Mi of requests.memory left, and the agents of 3 validators need 192Mi",
   ]);
 });

@@ -56,7 +56,7 @@ test("a credential that expires while many wait is renewed once for all", async 
   }
 });
 
-test("a credential plugin is told of the cluster as kubectl tells it, with the CA's file and what its entry has for plugins", async (t) => {
+test("a credential plugin gets the cluster as kubectl passes it, with the CA's file and what its entry has for plugins", async (t) => {
   const directory = await mkdtemp(join(tmpdir(), "plugin-"));
   t.after(() => rm(directory, { recursive: true }));
   const [command, kubeconfig, ca] = ["plugin", "kubeconfig", "ca.pem"].map((name) => join(directory, name));

@@ -105,7 +105,7 @@ test("a log that breaks off over HTTP/2 fails, and is not read twice", async (t)
   assert.deepEqual(lines, ["first"]);
 });
 
-test("a program's loop is told of a 429 at once, and waits by itself", async (t) => {
+test("a program's loop gets a 429 at once, and waits by itself", async (t) => {
   const { program, seen } = await setUp(t, status(429, 1));
   await assert.rejects(program.get(reference, call), { status: 429, retryAfter: 1_000 });
   assert.equal(seen.requests, 1);

@@ -22,7 +22,7 @@ describe("the dashboard's server", () => {
       port: 0,
       assets,
       fleets,
-      readStory: async ({ name, namespace }) => {
+      readHistory: async ({ name, namespace }) => {
         asked.push(`${namespace}/${name}`);
         if (name === "broken-0") throw new Error("broken");
         return { lines: [], gaps: ["\u001b[2J"] };
@@ -67,26 +67,26 @@ describe("the dashboard's server", () => {
     assert.equal((await ask(pathname)).status, 404);
   });
 
-  test("tells of each fleet and outage, until the page is closed", async () => {
+  test("sends each fleet and outage, until the page is closed", async () => {
     const closing = new AbortController();
     const response = await fetch(`${server.url}events`, { signal: closing.signal });
-    let told = "";
+    let received = "";
     const reading = (async () => {
-      for await (const part of response.body ?? []) told += Buffer.from(part).toString();
+      for await (const part of response.body ?? []) received += Buffer.from(part).toString();
     })().catch(() => undefined);
-    await eventually("the first", patience, () => told.startsWith("event: fleet\ndata: {"));
+    await eventually("the first", patience, () => received.startsWith("event: fleet\ndata: {"));
     fleets.fail({ detail: "away", seconds: 5 });
     const outage = 'event: outage\ndata: {"detail":"away","seconds":5}\n\n';
-    await eventually("the outage", patience, () => told.endsWith(outage));
+    await eventually("the outage", patience, () => received.endsWith(outage));
     closing.abort();
     await reading;
     await eventually("nobody watches", patience, () => fleets.watchers.size === 0);
   });
 
-  test("tells the story of a pod, with control characters that are seen, and of nothing else", async () => {
+  test("serves a pod's history with visible control characters, and refuses other names", async () => {
     const { pathname } = new URL(server.url);
-    const story = await ask(`${pathname}story?pod=validators/core-000-0`);
-    assert.deepEqual([story.status, story.body], [200, '{"lines":[],"gaps":["\\\\u001b[2J"]}']);
+    const podHistory = await ask(`${pathname}story?pod=validators/core-000-0`);
+    assert.deepEqual([podHistory.status, podHistory.body], [200, '{"lines":[],"gaps":["\\\\u001b[2J"]}']);
     for (const pod of ["", "a", "a/..", "../a", "a/b/c", "a/b%3Fc"])
       assert.equal((await ask(`${pathname}story?pod=${pod}`)).status, 400, pod);
     assert.equal((await ask(`${pathname}story?pod=validators/broken-0`)).status, 500);

@@ -6,27 +6,27 @@ import { VirtualClock } from "../../lab/VirtualClock.ts";
 import { statusObservation } from "../status/statusObservation.ts";
 import { fleetOf } from "../report/fleetOf.ts";
 
-test("a fleet is looked at every 5 s while a browser is connected, through an outage", async () => {
+test("a fleet is polled every 5 s while a browser is connected, through an outage", async () => {
   const clock = new VirtualClock();
   const ending = new AbortController();
   const fleet = fleetOf(statusObservation());
   let isAway = false;
-  let looks = 0;
-  const look = async () => {
-    looks += 1;
+  let polls = 0;
+  const readFleet = async () => {
+    polls += 1;
     if (isAway) throw new ApiError({ status: 0, reason: "ConnectionFailed", message: "refused" });
-    return { ...fleet, headline: `look ${looks}` };
+    return { ...fleet, headline: `poll ${polls}` };
   };
-  const watch = new FleetWatch({ clock, look, first: fleet });
+  const watch = new FleetWatch({ clock, readFleet, first: fleet });
   const running = watch.run(ending.signal);
   await clock.advance(60_000);
-  assert.equal(looks, 0, "nobody watches");
+  assert.equal(polls, 0, "nobody watches");
 
-  const told: string[] = [];
+  const received: string[] = [];
   const watcher = {
-    fleet: ({ headline }: { headline: string }) => void told.push(headline),
+    fleet: ({ headline }: { headline: string }) => void received.push(headline),
     outage: ({ detail, seconds }: { detail: string; seconds: number }) =>
-      void told.push(`${detail} ${seconds}`),
+      void received.push(`${detail} ${seconds}`),
   };
   const stop = watch.watch(watcher);
   await clock.advance(5_000);
@@ -37,12 +37,20 @@ test("a fleet is looked at every 5 s while a browser is connected, through an ou
   isAway = false;
   await clock.advance(1_000);
   const away = "The cluster can't be read: refused";
-  assert.deepEqual(told, ["All is well", "look 1", "look 2", `${away} 5`, `${away} 10`, "look 2", "look 5"]);
-  assert.deepEqual(late, [away], "who comes later is told at once");
+  assert.deepEqual(received, [
+    "All is well",
+    "poll 1",
+    "poll 2",
+    `${away} 5`,
+    `${away} 10`,
+    "poll 2",
+    "poll 5",
+  ]);
+  assert.deepEqual(late, [away], "a later watcher is notified at once");
 
   stop();
   await clock.advance(60_000);
-  assert.equal(looks, 5, "nobody watches any more");
+  assert.equal(polls, 5, "nobody watches any more");
   ending.abort();
   await assert.rejects(running, { name: "AbortError" });
 });

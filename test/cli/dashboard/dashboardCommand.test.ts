@@ -3,7 +3,7 @@ import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
-import type { Story } from "../../../cli/page/Fleet.ts";
+import type { PodHistory } from "../../../cli/page/Fleet.ts";
 import { runCommandLine } from "../../../cli/runCommandLine.ts";
 import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
 import { systemClock } from "../../../lib/runtime/Clock.ts";
@@ -63,17 +63,17 @@ describe("stellar-peers dashboard", () => {
     return /http:\S+/.exec(output)?.[0];
   }
 
-  test("serves the fleet and its pods' stories until Ctrl-C, and ends with 0", async () => {
+  test("serves the fleet and its pods' histories until Ctrl-C, and ends with 0", async () => {
     const { running, terminal } = start("--no-open");
     const url = await eventually("the address", patience, () => addressOf(terminal));
     try {
       assert.match(await (await fetch(url)).text(), /^<!doctype html>/);
-      const story = (await (await fetch(`${url}story?pod=validators/alpha-0`)).json()) as Story;
+      const podHistory = (await (await fetch(`${url}story?pod=validators/alpha-0`)).json()) as PodHistory;
       assert.deepEqual(
-        story.lines.map(({ name, text }) => [name, text]),
+        podHistory.lines.map(({ name, text }) => [name, text]),
         [["AddressClaimed", "ours"]],
       );
-      assert.match(story.gaps.join(), /^Its agent's log can't be read: /);
+      assert.match(podHistory.gaps.join(), /^Its agent's log can't be read: /);
     } finally {
       terminal.interruption.abort();
     }

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { ClusterApi } from "../../../cli/cluster/openCluster.ts";
-import { observeStory } from "../../../cli/dashboard/observeHistory.ts";
+import { observeHistory } from "../../../cli/dashboard/observeHistory.ts";
 import { ApiError } from "../../../lib/kube/ApiError.ts";
 
 const pod = { namespace: "validators", name: "core-0" };
@@ -11,7 +11,7 @@ function logLine(second: number, level: string, msg: string): string {
   return JSON.stringify({ time: `2026-03-01T00:00:0${second}.500Z`, level, event: "core.waiting", msg });
 }
 
-test("a story is the agent's log and the pod's Events, the newest first", async () => {
+test("a pod's history is the agent's log and the pod's Events, the newest first", async () => {
   const asked: unknown[] = [];
   const api = {
     async *lines({ path, query }: { path: string; query: object }) {
@@ -24,7 +24,7 @@ test("a story is the agent's log and the pod's Events, the newest first", async 
       return { items: [{ ...event, lastTimestamp: null, eventTime: "2026-03-01T00:00:02.000000Z" }] };
     },
   } as unknown as ClusterApi;
-  const { gaps, lines } = await observeStory(api, pod, signal);
+  const { gaps, lines } = await observeHistory(api, pod, signal);
   assert.deepEqual(gaps, []);
   assert.deepEqual(
     lines.map(({ isWarning, name, text }) => [name, text.length, isWarning]),
@@ -46,7 +46,7 @@ test("a story is the agent's log and the pod's Events, the newest first", async 
   ]);
 });
 
-test("a part of a story that may not be read is named, and spoils nothing", async () => {
+test("names a part of the history that is forbidden, and still reads the other", async () => {
   const forbidden = new ApiError({ status: 403, reason: "Forbidden", message: "may not list events" });
   const api = {
     async *lines() {
@@ -54,6 +54,6 @@ test("a part of a story that may not be read is named, and spoils nothing", asyn
     },
     list: () => Promise.reject(forbidden),
   } as unknown as ClusterApi;
-  const { gaps, lines } = await observeStory(api, pod, signal);
+  const { gaps, lines } = await observeHistory(api, pod, signal);
   assert.deepEqual([gaps, lines.length], [["Its Events can't be read: may not list events"], 1]);
 });

@@ -6,7 +6,7 @@ import { after, afterEach, before, describe, test } from "node:test";
 import { pathToFileURL } from "node:url";
 import { type Browser, type BrowserContextOptions, chromium, type Page } from "playwright-core";
 import { DashboardServer } from "../../../cli/dashboard/DashboardServer.ts";
-import type { Fleet, Story } from "../../../cli/page/Fleet.ts";
+import type { Fleet, PodHistory } from "../../../cli/page/Fleet.ts";
 import { renderPage } from "../../../cli/report/renderPage.ts";
 import { bundlePage } from "../../../tools/scripts/build/bundlePage.ts";
 import { patience } from "../../lab/eventually.ts";
@@ -31,9 +31,9 @@ function failingAmong(count: number, failing: number): Fleet {
 
 const attack = "<img src=x onerror=alert(1)></script><script>alert(2)</script>";
 
-function storyOf(said: string): Story {
+function historyOf(message: string): PodHistory {
   const lines = [
-    { time: "2026-03-01T00:00:09Z", name: "peers.unconfirmed", text: said, isWarning: true },
+    { time: "2026-03-01T00:00:09Z", name: "peers.unconfirmed", text: message, isWarning: true },
     { time: "2026-03-01T00:00:05Z", name: "core.waiting", text: "Core is not healthy yet", isWarning: false },
     { time: "2026-03-01T00:00:01Z", name: "Started", text: "Started container peer-agent", isWarning: false },
   ];
@@ -80,20 +80,20 @@ const suite = "the page in a browser";
 
 // A skipped suite does not appear in the test counts.
 if (skip) test(suite, { skip });
-else describe(suite, lookAtPage);
+else describe(suite, pageTests);
 
-function lookAtPage(): void {
+function pageTests(): void {
   const fleets = new StagedFleets(failingAmong(3, -1));
   const seen = { problems: [] as string[], requests: [] as string[] };
   let browser: Browser;
   let server: DashboardServer;
   let directory: string;
-  let story = storyOf("Core can't reach 10.1.0.4:11625; retrying");
+  let podHistory = historyOf("Core can't reach 10.1.0.4:11625; retrying");
 
   before(async () => {
     directory = await mkdtemp(join(tmpdir(), "page-"));
     browser = await chromium.launch({ executablePath });
-    server = await DashboardServer.start({ port: 0, assets, fleets, readStory: async () => story });
+    server = await DashboardServer.start({ port: 0, assets, fleets, readHistory: async () => podHistory });
   });
 
   after(async () => {
@@ -146,7 +146,7 @@ function lookAtPage(): void {
     assert.deepEqual(labels, ["core-204", "★"], "and the legend's star");
   });
 
-  test("supports the keyboard: filter, rows, one validator's story, and back", async () => {
+  test("supports the keyboard: filter, rows, one validator's history, and back", async () => {
     const page = await open(failingAmong(40, 17));
     for (const key of ["/", "1", "2", "ArrowDown", "Enter"]) await page.keyboard.press(key);
     await see(page, "core.waiting");
@@ -167,8 +167,8 @@ function lookAtPage(): void {
     await page.evaluate(
       "getSelection().selectAllChildren(document.querySelector('#validators tbody tr:last-child'))",
     );
-    fleets.show({ ...fleet, headline: "Another look" });
-    await see(page, "Another look");
+    fleets.show({ ...fleet, headline: "Another poll" });
+    await see(page, "Another poll");
     assert.deepEqual(await page.evaluate(places), before);
     assert.equal(await page.evaluate("document.querySelector('#findings details').open"), true);
     assert.match(await page.evaluate("getSelection().toString()"), /^core-\d+/);
@@ -189,8 +189,8 @@ function lookAtPage(): void {
 
   test("takes hostile names and logs for text", async () => {
     const fleet = failingAmong(3, -1);
-    const usual = story;
-    story = storyOf(attack);
+    const usual = podHistory;
+    podHistory = historyOf(attack);
     const networks = fleet.networks.map((network) => ({
       ...network,
       name: attack,
@@ -200,7 +200,7 @@ function lookAtPage(): void {
     await page.locator("#validators tbody a").first().click();
     await see(page, "core.waiting");
     assert.equal(await page.locator("img").count(), 0);
-    story = usual;
+    podHistory = usual;
     const report = await openReport({ ...fleet, networks });
     await see(report, attack);
     assert.equal(await report.locator("img").count(), 0);

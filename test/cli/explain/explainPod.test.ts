@@ -38,7 +38,7 @@ const injected = livePod({
   status: { containerStatuses: [{ ...agentStatus, state: { running: {} } }] },
 });
 
-test("a pod that the webhook configuration's own objectSelector leaves out is told so", () => {
+test("reports a pod that the webhook configuration's own objectSelector leaves out", () => {
   const objectSelector = { matchExpressions: [{ key: "batch", operator: "DoesNotExist" }] };
   const installations = seen(installation({ objectSelector }));
   const live = withLabels({ [labels.nodeType]: "Validator", batch: "yes" });
@@ -214,7 +214,7 @@ describe("where the API server injects", () => {
   };
   const installations = seen(installation({ policyAlone: true }));
 
-  test("a pod is told why the policy leaves it out, and what the webhook would do", () => {
+  test("reports why the policy leaves a pod out, and what the webhook would do", () => {
     const live = livePod({ annotations: { [annotations.agentCpuRequest]: "20m" } });
     const observed = podObservation({ live, limits: limits("4Gi") });
     assert.deepEqual(codes(observed), ["problem webhook-was-away"]);
@@ -298,7 +298,7 @@ describe("the webhook", () => {
     ]);
   });
 
-  test("may not be looked at", () => {
+  test("may not be read", () => {
     const installations = { state: "unknown", detail: "forbidden" } as const;
     assert.deepEqual(codes(manifest({ installations })), ["unknown not-visible"]);
     assert.equal(explainPod(manifest({ installations })).verdict, "would-be-injected");

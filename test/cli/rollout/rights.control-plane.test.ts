@@ -83,7 +83,7 @@ describe("a user with the rights that docs/rollout.md lists", { skip: control.sk
     assert.match(turns.join(""), /^(aabb|bbaa)$/);
   });
 
-  it("is told at once that a PodDisruptionBudget forbids an eviction", async () => {
+  it("learns at once that a PodDisruptionBudget forbids an eviction", async () => {
     const kubectl = (...args: readonly string[]) => control.kubectl([...args, "-n", namespace]);
     await kubectl("run", "v", "--image=core", "--labels=app=v");
     const status = { phase: "Running", conditions: [{ type: "Ready", status: "True" }] };

@@ -174,7 +174,7 @@ test("answers that do not match the schema of /status are shown, with one note t
 test("an agent that a mesh's proxy hides is unreachable, and not a matter of the user's rights", async () => {
   const refusal = new ApiError({ status: 403, reason: "Forbidden", message: "RBAC: access denied" });
   const rights: unknown[] = [];
-  const look = async (isAllowed: boolean) => {
+  const readStatus = async (isAllowed: boolean) => {
     const api = {
       proxyPod: () => Promise.reject(refusal),
       may: (right: unknown) => Promise.resolve(rights.push(right) > 0 && isAllowed),
@@ -183,10 +183,10 @@ test("an agent that a mesh's proxy hides is unreachable, and not a matter of the
     return [...(await observeAgents(api, pods, signal)).values()];
   };
   const forbidden = { state: "forbidden", detail: "RBAC: access denied" };
-  assert.deepEqual(await look(false), [forbidden, forbidden]);
+  assert.deepEqual(await readStatus(false), [forbidden, forbidden]);
   const detail = "RBAC: access denied: exclude port 11627 from the mesh's proxy in the pod";
   const unreachable = { state: "unreachable", detail };
-  assert.deepEqual(await look(true), [unreachable, unreachable]);
+  assert.deepEqual(await readStatus(true), [unreachable, unreachable]);
   const right = { verb: "get", group: "", resource: "pods", subresource: "proxy", namespace: "validators" };
   assert.deepEqual(rights, [right, right], "the server is asked more than once about one namespace");
 });

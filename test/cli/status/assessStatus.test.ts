@@ -354,7 +354,7 @@ validators/beta-0           testnet  healthy  1 of 1
   );
 });
 
-test("people are told when there is nothing", () => {
+test("the text says so when there is nothing to show", () => {
   const nothing = { list: absent, lease: absent, stellarNodes: absent, endpointSlices: absent } as const;
   const text = renderStatus(
     assessStatus(statusObservation({ ...nothing, namespaces: seen(), pods: seen(), agents: new Map() })),

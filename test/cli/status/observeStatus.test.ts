@@ -21,7 +21,7 @@ interface Leader {
 }
 
 /** The status of a leader that last renewed the Lease a second ago, and how many milliseconds it took to get. */
-async function look({
+async function readStatus({
   ahead,
   renews,
 }: Leader): Promise<Pick<Status, "leader"> & { codes: string; took: number }> {
@@ -47,32 +47,32 @@ async function look({
 test("a list that is not in the usual namespace may be elsewhere where the user can't see releases", async () => {
   const clock = new VirtualClock();
   const api = new MemoryApi({ clock });
-  const look = async () =>
+  const readStatus = async () =>
     assessStatus(await observeStatus(api as unknown as ClusterApi, { clock, signal })).verdict;
-  assert.equal(await look(), "wrong");
+  assert.equal(await readStatus(), "wrong");
   const list = api.list.bind(api);
   api.list = async (collection, options) => {
     if (!collection.apiVersion.startsWith("admission")) return list(collection, options);
     throw new ApiError({ status: 403, reason: "Forbidden", message: "you may not" });
   };
-  assert.equal(await look(), "unknown");
+  assert.equal(await readStatus(), "unknown");
 });
 
 describe("a leader whose clock differs from this machine's", () => {
   for (const ahead of [-20_000, 20_000])
     test(`by ${ahead / 1_000} s is not silent while it renews its Lease`, async () => {
-      const { codes, leader } = await look({ ahead, renews: true });
+      const { codes, leader } = await readStatus({ ahead, renews: true });
       assert.equal(codes, "");
       assert.deepEqual(leader, { holder: "validators/a/a", epoch: 1 }, "nobody knows when it renewed");
     });
 
   test("is silent once it renews no more", async () => {
-    const { codes, took } = await look({ ahead: -20_000, renews: false });
+    const { codes, took } = await readStatus({ ahead: -20_000, renews: false });
     assert.deepEqual([codes, took], ["leader-silent", 6_000]);
   });
 
   test("by a small amount is accepted without waiting", async () => {
-    const { codes, took } = await look({ ahead: -5_000, renews: true });
+    const { codes, took } = await readStatus({ ahead: -5_000, renews: true });
     assert.deepEqual([codes, took], ["", 0]);
   });
 });
