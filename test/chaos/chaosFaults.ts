@@ -9,7 +9,7 @@ import type { TcpProxy } from "../lab/stage/TcpProxy.ts";
 import type { SeededRandom } from "../simulation/SeededRandom.ts";
 import { agentRights } from "./AgentRights.ts";
 import type { ChaosCluster } from "./ChaosCluster.ts";
-import type { Wardens } from "./Wardens.ts";
+import type { Wardens } from "./Restarter.ts";
 
 /** A cluster fault. Lasting faults have an `end`. */
 export interface ChaosFault {

@@ -9,8 +9,8 @@ import { ChaosCluster } from "./ChaosCluster.ts";
 import { type ChaosFault, chaosFaults, type Scene } from "./chaosFaults.ts";
 import { findLosses, judgeCores } from "./findLosses.ts";
 import { findPresences } from "./findPresences.ts";
-import { judgeWrites } from "./judgeWrites.ts";
-import { Wardens } from "./Wardens.ts";
+import { judgeWrites } from "./checkWrites.ts";
+import { Wardens } from "./Restarter.ts";
 
 export interface ChaosOptions {
   /** Folder of etcd and kube-apiserver. */

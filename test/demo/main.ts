@@ -13,7 +13,7 @@ import type { LinkedStage } from "../lab/stage/LinkedStage.ts";
 import { Stage } from "../lab/stage/Stage.ts";
 import { FakeCores, type StageCore, type StageCores } from "../lab/stage/StageCore.ts";
 import { clusterNames, openClusters, runClusterSteps } from "./clusters.ts";
-import { lookAround } from "./lookAround.ts";
+import { lookAround } from "./sampleCommands.ts";
 import { Report } from "./Report.ts";
 import { runRolloutStep } from "./rolloutStep.ts";
 import { runFaults, runSteps } from "./steps.ts";

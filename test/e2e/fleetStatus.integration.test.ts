@@ -13,7 +13,7 @@ import type { Fleet } from "../../cli/page/Fleet.ts";
 import { renderLogLine } from "../../cli/logsCommand.ts";
 import type { KubeObject } from "../../lib/kube/KubeObject.ts";
 import { findBinaries } from "../control-plane/binaries.ts";
-import { lookAround } from "../demo/lookAround.ts";
+import { lookAround } from "../demo/sampleCommands.ts";
 import { eventually, longPatience, patience } from "../lab/eventually.ts";
 import { runCommand } from "../lab/runCommand.ts";
 import type { LogLine } from "../lab/stage/ManagedProcess.ts";

@@ -5,10 +5,10 @@ import { parseArgs } from "node:util";
 import manifest from "../../package.json" with { type: "json" };
 import { parts, say } from "./part/parts.ts";
 import { runPart } from "./part/runPart.ts";
-import { renderTable } from "./render/renderTable.ts";
-import { renderAims } from "./report/aims.ts";
-import { generateReport, renderRatios } from "./report/generateReport.ts";
-import { type PartResult, readResults, resultsPath } from "./Results.ts";
+import { renderTable } from "../report/render/renderTable.ts";
+import { renderAims } from "../report/aims.ts";
+import { generateReport, renderRatios } from "../report/generateReport.ts";
+import { type PartResult, readResults, resultsPath } from "../report/Results.ts";
 import { readCount, readSettings, sizeOptions } from "./settings.ts";
 
 /** `npm run bench`: compares the product with its alternatives on this machine. */

@@ -1,7 +1,7 @@
 /** `npm run generate`: writes all generated files. `--check` writes nothing, and fails if a file is stale. */
 import { readFile, writeFile } from "node:fs/promises";
-import { generateReport } from "../bench/report/generateReport.ts";
-import { readResults, resultsPath } from "../bench/Results.ts";
+import { generateReport } from "../report/generateReport.ts";
+import { readResults, resultsPath } from "../report/Results.ts";
 import { generateDefaults } from "./generate/generateDefaults.ts";
 import { generateFoldersTable } from "./generate/generateFoldersTable.ts";
 import { generateInjectionPolicy } from "./generate/generateInjectionPolicy.ts";

@@ -6,7 +6,7 @@ import type { ApplierStatus } from "../../../lib/contract/status/AgentStatus.ts"
 import { freePort } from "../../../test/lab/stage/freePort.ts";
 import { kubeconfigText } from "../../../test/lab/stage/kubeconfigText.ts";
 import { eventually } from "../../../test/lab/eventually.ts";
-import type { Figure } from "../Figure.ts";
+import type { Figure } from "../../report/Figure.ts";
 import { type BenchServer, openServer } from "../server/openServer.ts";
 import { countSwaps, type Swaps } from "./countSwaps.ts";
 import { measureAgentRest } from "./measureAgentRest.ts";

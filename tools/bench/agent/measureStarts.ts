@@ -1,5 +1,5 @@
 import { freePort } from "../../../test/lab/stage/freePort.ts";
-import type { Figure } from "../Figure.ts";
+import type { Figure } from "../../report/Figure.ts";
 import type { Program } from "../measure/Program.ts";
 import type { BenchServer } from "../server/openServer.ts";
 import { agentProgram, bareNodeProgram, reloaderProgram } from "./programs.ts";

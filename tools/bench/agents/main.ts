@@ -11,7 +11,7 @@ import { loadKubeConnection } from "../../../lib/kube/loadKubeConnection.ts";
 import { systemClock as clock } from "../../../lib/runtime/Clock.ts";
 import { RunningAgent } from "../../../test/lab/fleet/RunningAgent.ts";
 import { eventually } from "../../../test/lab/eventually.ts";
-import { ToldLog } from "./ToldLog.ts";
+import { ToldLog } from "./MilestoneLog.ts";
 
 const { values } = parseArgs({
   options: {

@@ -1,7 +1,7 @@
 import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import type { Figure } from "../Figure.ts";
+import type { Figure } from "../../report/Figure.ts";
 
 /**
  * The young generation is large enough that no garbage collection runs during the count. Optimizing compilers are off,

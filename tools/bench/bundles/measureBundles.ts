@@ -1,7 +1,7 @@
 import { build } from "esbuild";
 import { bundleOptions } from "../../scripts/build/bundleProgram.ts";
 import { type BuiltProgram, programs } from "../../scripts/build/programs.ts";
-import type { Figure } from "../Figure.ts";
+import type { Figure } from "../../report/Figure.ts";
 
 interface BundleWeight {
   readonly bytes: number;

@@ -15,7 +15,7 @@ import { MemoryApi } from "../../../test/lab/memory-api/MemoryApi.ts";
 import { MemoryApiServer } from "../../../test/lab/memory-api/MemoryApiServer.ts";
 import { openPeersObjects } from "../../../test/lab/memory-api/openNamespace.ts";
 import { eventually } from "../../../test/lab/eventually.ts";
-import type { Figure } from "../Figure.ts";
+import type { Figure } from "../../report/Figure.ts";
 
 /** Validators, each with an agent. */
 const count = 300;

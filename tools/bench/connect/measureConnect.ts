@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as pass } from "node:timers/promises";
 import { promisify } from "node:util";
-import type { Figure } from "../Figure.ts";
+import type { Figure } from "../../report/Figure.ts";
 import { openServer } from "../server/openServer.ts";
 import { type Connected, ConnectScene } from "./ConnectScene.ts";
 import { type LeaderFault, leaderFaults } from "./leaderFaults.ts";

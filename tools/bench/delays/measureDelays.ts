@@ -6,7 +6,7 @@ import type { ControlPlane } from "../../../test/control-plane/useControlPlane.t
 import { eachCall } from "../../../test/lab/eachCall.ts";
 import { eventually, longPatience } from "../../../test/lab/eventually.ts";
 import { AgentsOnServer } from "../../../test/lab/fleet/AgentsOnServer.ts";
-import type { Figure } from "../Figure.ts";
+import type { Figure } from "../../report/Figure.ts";
 import { timeOf } from "../measure/timeOf.ts";
 
 interface DelaySettings {

@@ -4,8 +4,8 @@ import { makeStored } from "../../../test/agent/publish/makeStored.ts";
 import { AttackedCluster, type Caller } from "../../../test/attacks/AttackedCluster.ts";
 import type { ControlPlane } from "../../../test/control-plane/useControlPlane.ts";
 import { eventually, patience } from "../../../test/lab/eventually.ts";
-import type { Figure } from "../Figure.ts";
-import { summarize } from "../measure/summarize.ts";
+import type { Figure } from "../../report/Figure.ts";
+import { summarize } from "../../report/summarize.ts";
 import { timeOf } from "../measure/timeOf.ts";
 
 const peers = Array.from({ length: 100 }, (_, index) => makePeer(index));

@@ -1,5 +1,5 @@
 import { WebhookAmongNamespaces } from "../../../test/webhook/provision/WebhookAmongNamespaces.ts";
-import type { Figure } from "../Figure.ts";
+import type { Figure } from "../../report/Figure.ts";
 import { timeOf } from "../measure/timeOf.ts";
 import { onControlPlane } from "../server/onControlPlane.ts";
 

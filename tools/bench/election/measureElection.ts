@@ -1,6 +1,6 @@
 import { setTimeout as pass } from "node:timers/promises";
 import { AuditLog } from "../../../test/lab/fleet/AuditLog.ts";
-import type { Figure } from "../Figure.ts";
+import type { Figure } from "../../report/Figure.ts";
 import { type BenchServer, onServer } from "../server/openServer.ts";
 import { measureTakeOvers } from "./CandidateGroup.ts";
 import { type Contender, contenders } from "./Contender.ts";

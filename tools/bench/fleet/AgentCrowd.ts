@@ -1,5 +1,5 @@
 import { eventually } from "../../../test/lab/eventually.ts";
-import type { AgentWord } from "../agents/ToldLog.ts";
+import type { AgentWord } from "../agents/MilestoneLog.ts";
 import { Program } from "../measure/Program.ts";
 
 const inProcess = 100;

@@ -1,4 +1,4 @@
-import type { Figure } from "../Figure.ts";
+import type { Figure } from "../../report/Figure.ts";
 import type { Change, Crowd } from "./measureCrowd.ts";
 import type { Plain } from "./measurePlain.ts";
 import type { Rates } from "./ServerMeter.ts";

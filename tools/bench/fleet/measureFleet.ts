@@ -1,13 +1,13 @@
 import { setTimeout as pass } from "node:timers/promises";
 import { AuditLog } from "../../../test/lab/fleet/AuditLog.ts";
-import type { Figure } from "../Figure.ts";
+import type { Figure } from "../../report/Figure.ts";
 import { type BenchServer, onServer } from "../server/openServer.ts";
 import { changeFigures, restFigures } from "./fleetFigures.ts";
 import { type CrowdScene, measureCrowd } from "./measureCrowd.ts";
 import { measurePlain } from "./measurePlain.ts";
 import { ServerMeter } from "./ServerMeter.ts";
 import { simulateFleet } from "./simulateFleet.ts";
-import { mostValidators, weighDocument } from "./weighDocument.ts";
+import { mostValidators, weighDocument } from "./documentBytes.ts";
 
 interface FleetSettings {
   /** Fleet sizes. Each validator has an agent. */

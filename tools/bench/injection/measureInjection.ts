@@ -10,9 +10,9 @@ import { type Plane, RealPlane } from "../../../test/lab/stage/planes.ts";
 import { readWebhookImage } from "../../../test/lab/stage/readLimits.ts";
 import { prepareWebhook, WebhookReplica } from "../../../test/lab/stage/WebhookReplica.ts";
 import { eventually } from "../../../test/lab/eventually.ts";
-import type { Figure } from "../Figure.ts";
+import type { Figure } from "../../report/Figure.ts";
 import { Program } from "../measure/Program.ts";
-import { summarize } from "../measure/summarize.ts";
+import { summarize } from "../../report/summarize.ts";
 
 /** The injection methods; each has a namespace with the same name. */
 const ways = ["none", "webhook", "policy"] as const;

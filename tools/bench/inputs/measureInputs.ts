@@ -1,7 +1,7 @@
 import { nameReplacer, withoutSecrets } from "../../../cli/bug-report/redact.ts";
 import { crowdedPodPlanner } from "../../../test/webhook/inject/resources/crowdedPodPlanner.ts";
 import { longSelectorsPlanner } from "../../../test/webhook/provision/plan/longSelectorsPlanner.ts";
-import type { Figure } from "../Figure.ts";
+import type { Figure } from "../../report/Figure.ts";
 
 type Call = () => unknown;
 

@@ -9,7 +9,7 @@ import { measureDelays } from "../delays/measureDelays.ts";
 import { measureFence } from "../delays/measureFence.ts";
 import { measureNamespaces } from "../delays/measureNamespaces.ts";
 import { measureElection } from "../election/measureElection.ts";
-import type { Figure } from "../Figure.ts";
+import type { Figure } from "../../report/Figure.ts";
 import { measureFleet } from "../fleet/measureFleet.ts";
 import { measureGrowth } from "../growth/measureGrowth.ts";
 import { measureInjection } from "../injection/measureInjection.ts";

@@ -1,6 +1,6 @@
 import { fork } from "node:child_process";
 import { once } from "node:events";
-import type { Figure } from "../Figure.ts";
+import type { Figure } from "../../report/Figure.ts";
 
 /** A part reports that it has built what it needs, and then its figures. */
 export type PartMessage = "prepared" | readonly Figure[];

@@ -7,7 +7,7 @@ import { neverAborted } from "../../../test/lab/neverAborted.ts";
 import { slicesOfService } from "../../../test/lab/slicesOfService.ts";
 import { emptyCluster, provisionSettings } from "../../../test/webhook/provision/emptyCluster.ts";
 import { planServices } from "../../../webhook/provision/plan/planServices.ts";
-import type { Figure } from "../Figure.ts";
+import type { Figure } from "../../report/Figure.ts";
 import { type BenchServer, onServer } from "../server/openServer.ts";
 import { MeasuredAgent } from "./MeasuredAgent.ts";
 

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { Figure } from "../Figure.ts";
+import type { Figure } from "../../report/Figure.ts";
 import { makeReview } from "../handler/openHandler.ts";
 import type { Contender, RunningWebhook } from "./Contender.ts";
 import { askWebhook } from "./load/LoadConnection.ts";

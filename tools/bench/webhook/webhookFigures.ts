@@ -1,4 +1,4 @@
-import type { Figure } from "../Figure.ts";
+import type { Figure } from "../../report/Figure.ts";
 import type { Cell, ContenderRound } from "./measureRound.ts";
 
 type Rounds = ReadonlyMap<string, readonly ContenderRound[]>;

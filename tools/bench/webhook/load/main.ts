@@ -4,7 +4,7 @@
  */
 import { readFile } from "node:fs/promises";
 import { parseArgs } from "node:util";
-import { quantile } from "../../measure/summarize.ts";
+import { quantile } from "../../../report/summarize.ts";
 import { LoadConnection } from "./LoadConnection.ts";
 import type { LoadResult } from "../runLoad.ts";
 

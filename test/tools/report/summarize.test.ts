@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
-import { quantile, summarize } from "../../../../tools/bench/measure/summarize.ts";
+import { quantile, summarize } from "../../../tools/report/summarize.ts";
 
 it("the median of an odd number of values is the one in the middle, whatever their order", () => {
   assert.deepEqual(summarize([9, 1, 5]), { count: 3, least: 1, median: 5, p99: 9, most: 9 });

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
-import { mostValidators, weighDocument } from "../../../../tools/bench/fleet/weighDocument.ts";
+import { mostValidators, weighDocument } from "../../../../tools/bench/fleet/documentBytes.ts";
 
 it("a list weighs what its validators do, each about the same", () => {
   const each = (weighDocument(2_000) - weighDocument(1_000)) / 1_000;

@@ -1,4 +1,4 @@
-import type { PartResult } from "../Results.ts";
+import type { PartResult } from "./Results.ts";
 import type { Line, Table } from "./Table.ts";
 
 /** The tables of docs/performance.md. They select figures by the names that the parts give them. */

@@ -1,6 +1,6 @@
 import { markdownTable } from "../../../test/lab/markdownTable.ts";
 import type { Figure } from "../Figure.ts";
-import { summarize } from "../measure/summarize.ts";
+import { summarize } from "../summarize.ts";
 
 const heads = ["part", "what", "of", "median", "least to most", "samples"];
 

@@ -1,9 +1,9 @@
-import { fillPage, type GeneratedFile } from "../../scripts/generate/GeneratedFile.ts";
-import { connectPanels } from "../connect/connectPanels.ts";
-import { growthPanels } from "../growth/growthPanels.ts";
-import { drawBars } from "../render/drawBars.ts";
-import { drawLines, type LinePanel } from "../render/drawLines.ts";
-import { type PartResult, type Results, resultsPath as source } from "../Results.ts";
+import { fillPage, type GeneratedFile } from "../scripts/generate/GeneratedFile.ts";
+import { connectPanels } from "./connectPanels.ts";
+import { growthPanels } from "./growthPanels.ts";
+import { drawBars } from "./render/drawBars.ts";
+import { drawLines, type LinePanel } from "./render/drawLines.ts";
+import { type PartResult, type Results, resultsPath as source } from "./Results.ts";
 import { barGroups, renderReportTable } from "./Table.ts";
 import { tables } from "./tables.ts";
 

@@ -3,7 +3,7 @@ import { describe, it } from "node:test";
 import { makePeer } from "../agent/publish/makePeer.ts";
 import { makeStored } from "../agent/publish/makeStored.ts";
 import type { AuditedWrite } from "./auditLog.ts";
-import { judgeWrites } from "./judgeWrites.ts";
+import { judgeWrites } from "./checkWrites.ts";
 import type { Presence } from "./findPresences.ts";
 
 const now = 1_000_000;

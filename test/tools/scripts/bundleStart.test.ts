@@ -4,7 +4,7 @@ import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, describe, it } from "node:test";
-import { readLimits } from "../../../lab/stage/readLimits.ts";
+import { readLimits } from "../../lab/stage/readLimits.ts";
 
 /** Prints which of Node's own modules are loaded when the process ends. */
 const preload = `process.on("exit", () => require("node:fs").writeSync(1, JSON.stringify(process.moduleLoadList)));`;

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
-import { measureFence } from "../../tools/bench/delays/measureFence.ts";
-import { renderTable } from "../../tools/bench/render/renderTable.ts";
-import { useControlPlane } from "../control-plane/useControlPlane.ts";
+import { measureFence } from "../../../../tools/bench/delays/measureFence.ts";
+import { renderTable } from "../../../../tools/report/render/renderTable.ts";
+import { useControlPlane } from "../../../control-plane/useControlPlane.ts";
 
 const control = await useControlPlane(import.meta.url);
 /** Writes of each kind, with and without the fence. `npm run test:fence` uses more. */

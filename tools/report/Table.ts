@@ -1,6 +1,6 @@
-import { markdownTable } from "../../../test/lab/markdownTable.ts";
-import type { BarGroup } from "../render/drawBars.ts";
-import type { PartResult } from "../Results.ts";
+import { markdownTable } from "../../test/lab/markdownTable.ts";
+import type { BarGroup } from "./render/drawBars.ts";
+import type { PartResult } from "./Results.ts";
 import { findMedian, type Median, ratioOf, type Selector } from "./findMedian.ts";
 
 /** A row or a column. A cell shows the figure that its row and its column select together. */

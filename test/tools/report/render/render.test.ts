@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
-import { drawBars } from "../../../../tools/bench/render/drawBars.ts";
-import { renderTable } from "../../../../tools/bench/render/renderTable.ts";
+import { drawBars } from "../../../../tools/report/render/drawBars.ts";
+import { renderTable } from "../../../../tools/report/render/renderTable.ts";
 
 const figure = { part: "agent", what: "memory", of: "agent", unit: "MB", values: [80, 90, 70] };
 

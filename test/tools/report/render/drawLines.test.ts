@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
-import { drawLines, LogScale, spreadLabels } from "../../../../tools/bench/render/drawLines.ts";
+import { drawLines, LogScale, spreadLabels } from "../../../../tools/report/render/drawLines.ts";
 
 const growing = {
   name: "a <line>",

@@ -1,6 +1,6 @@
-import type { Figure } from "../Figure.ts";
-import { summarize } from "../measure/summarize.ts";
-import type { LinePanel } from "../render/drawLines.ts";
+import type { Figure } from "./Figure.ts";
+import { summarize } from "./summarize.ts";
+import type { LinePanel } from "./render/drawLines.ts";
 
 /** What happens in each stage, for a reader who does not know the agent. */
 const stageLabels: Readonly<Record<string, string>> = {

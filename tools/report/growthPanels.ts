@@ -1,6 +1,6 @@
-import type { Figure } from "../Figure.ts";
-import { summarize } from "../measure/summarize.ts";
-import type { LinePanel } from "../render/drawLines.ts";
+import type { Figure } from "./Figure.ts";
+import { summarize } from "./summarize.ts";
+import type { LinePanel } from "./render/drawLines.ts";
 
 /** The maximum size of a ConfigMap's values, in bytes. */
 const configMap = 1024 * 1024;

@@ -1,6 +1,6 @@
 import { readFile } from "node:fs/promises";
 import type { Figure } from "./Figure.ts";
-import type { Settings } from "./settings.ts";
+import type { Settings } from "../bench/settings.ts";
 
 /** The latest complete run of one part. */
 export interface PartResult {

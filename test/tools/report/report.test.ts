@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
-import { renderAims } from "../../../../tools/bench/report/aims.ts";
-import { renderReportTable } from "../../../../tools/bench/report/Table.ts";
-import { tables } from "../../../../tools/bench/report/tables.ts";
-import { type PartResult, readResults, resultsPath } from "../../../../tools/bench/Results.ts";
-import { readSettings } from "../../../../tools/bench/settings.ts";
+import { renderAims } from "../../../tools/report/aims.ts";
+import { renderReportTable } from "../../../tools/report/Table.ts";
+import { tables } from "../../../tools/report/tables.ts";
+import { type PartResult, readResults, resultsPath } from "../../../tools/report/Results.ts";
+import { readSettings } from "../../../tools/bench/settings.ts";
 
 const saved = await readResults(resultsPath);
 

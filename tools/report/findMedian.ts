@@ -1,6 +1,6 @@
-import { summarize } from "../measure/summarize.ts";
-import { digits } from "../render/renderTable.ts";
-import type { PartResult } from "../Results.ts";
+import { summarize } from "./summarize.ts";
+import { digits } from "./render/renderTable.ts";
+import type { PartResult } from "./Results.ts";
 
 /** Selects a figure of a part. */
 export interface Selector {

@@ -1,5 +1,5 @@
-import { markdownTable } from "../../../test/lab/markdownTable.ts";
-import type { Results } from "../Results.ts";
+import { markdownTable } from "../../test/lab/markdownTable.ts";
+import type { Results } from "./Results.ts";
 import { findMedian, ratioOf, type Selector } from "./findMedian.ts";
 
 /** A figure, or the ratio of two, for which the project has an aim. */
