@@ -99,7 +99,7 @@ describe("a whole agent with a failing API server", { skip: control.skip }, () =
       await eventually(
         "it was met",
         longPatience,
-        () => proxy.requests.length >= before + 6 && agent.pictureAge() > 5_500,
+        () => proxy.requests.length >= before + 6 && agent.viewAge() > 5_500,
       );
       proxy.fault = () => undefined;
       await lists(address, longPatience);

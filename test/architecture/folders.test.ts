@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { glob } from "node:fs/promises";
 import { basename, dirname, join, matchesGlob, normalize } from "node:path";
 import { describe, it } from "node:test";
+import { findCycles } from "./findCycles.ts";
 import { type Folder, folders } from "./folders.ts";
 import { readModule, type SourceModule } from "./readModule.ts";
 
@@ -21,18 +22,6 @@ function mayImport(from: Folder | undefined, to: Folder | undefined): boolean {
 
 function isMain(path: string): boolean {
   return basename(path) === "main.ts";
-}
-
-/** Each import cycle as a chain of paths. Imports of types count. */
-function findCycles(all: readonly Pick<SourceModule, "path" | "imports">[]): readonly string[] {
-  const unvisited = new Map(all.map(({ path, imports }) => [path, imports]));
-  const visit = (path: string, chain: readonly string[]): string[] => {
-    if (chain.includes(path)) return [[...chain.slice(chain.indexOf(path)), path].join(" > ")];
-    const imports = unvisited.get(path) ?? [];
-    unvisited.delete(path);
-    return imports.flatMap((name) => visit(join(dirname(path), name), [...chain, path]));
-  };
-  return all.flatMap(({ path }) => visit(path, []));
 }
 
 describe("the folders", () => {

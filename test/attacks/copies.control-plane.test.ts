@@ -60,9 +60,9 @@ describe("a tenant who fights for the copy in its namespace", { skip: control.sk
     console.log(`${deletions} deletions, answered by ${creations} creations in ${span / 1000} s`);
     assert.ok(creations >= 2 && creations <= 8, `${creations} creations`);
     const copy = `ConfigMap ${namespace}/stellar-peers`;
-    const told = running.log.about("provision.contested").filter(({ object }) => object === copy);
-    assert.equal(told.length, 1, "one warning");
-    assert.match(String(told[0]?.message), /once in 30 s/);
+    const warnings = running.log.about("provision.contested").filter(({ object }) => object === copy);
+    assert.equal(warnings.length, 1, "one warning");
+    assert.match(String(warnings[0]?.message), /once in 30 s/);
     const event = running.events.find(({ reason }) => reason === "ObjectContested");
     assert.equal(event?.regarding.namespace, namespace);
     assert.equal(await metric("contested"), 1);

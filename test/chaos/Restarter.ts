@@ -11,7 +11,7 @@ const pauses = [500, 4_000] as const;
 const asked = new Set(["SIGKILL", "0"]);
 
 /** Restarts processes that exit, as a cluster does, and records unexpected exits. */
-export class Wardens {
+export class Restarter {
   readonly crashes: string[] = [];
   readonly #cluster: ChaosCluster;
   readonly #random: SeededRandom;
@@ -30,7 +30,7 @@ export class Wardens {
   /** Supervises agents and webhook replicas until the signal aborts. */
   async run(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
-      for (const agent of this.#cluster.agents()) this.#look(agent);
+      for (const agent of this.#cluster.agents()) this.#check(agent);
       for (const [name, { process }] of this.#cluster.webhooks)
         if (!process.alive) await this.killWebhook(name);
       await systemClock.sleep(250, signal).catch(() => undefined);
@@ -75,7 +75,7 @@ export class Wardens {
     await Promise.allSettled(this.#resuming);
   }
 
-  #look(agent: RunningAgent): void {
+  #check(agent: RunningAgent): void {
     const { process } = agent;
     if (process.alive || this.#seen.has(process)) return;
     this.#seen.add(process);

@@ -23,16 +23,16 @@ if (skip && process.env["CI"] === "true") throw new Error(`CI=true demands a con
 
 test("each kind of fault, once, loses nothing on a real cluster", { skip }, async (context) => {
   const binaries = "binaries" in found ? found.binaries : "";
-  const told: string[] = [];
+  const output: string[] = [];
   const { recovery, violations, writes } = await runChaos({
     binaries,
     faults: chaosFaults.length,
     seed: 1,
     eachOnce: true,
     pace: 0.4,
-    say: (line) => told.push(line),
+    say: (line) => output.push(line),
   });
-  assert.deepEqual(violations, [], told.join("\n"));
+  assert.deepEqual(violations, [], output.join("\n"));
   assert.ok(writes > 0);
   context.diagnostic(
     `${chaosFaults.length} faults, ${writes} writes judged, well after ${recovery?.toFixed(0)} ms`,

@@ -9,7 +9,7 @@ import type { TcpProxy } from "../lab/stage/TcpProxy.ts";
 import type { SeededRandom } from "../simulation/SeededRandom.ts";
 import { agentRights } from "./AgentRights.ts";
 import type { ChaosCluster } from "./ChaosCluster.ts";
-import type { Wardens } from "./Restarter.ts";
+import type { Restarter } from "./Restarter.ts";
 
 /** A cluster fault. Lasting faults have an `end`. */
 export interface ChaosFault {
@@ -24,7 +24,7 @@ export interface ChaosFault {
 export interface Scene {
   readonly cluster: ChaosCluster;
   readonly random: SeededRandom;
-  readonly wardens: Wardens;
+  readonly restarter: Restarter;
 }
 
 type Draw = (scene: Scene) => ChaosFault | Promise<ChaosFault | undefined> | undefined;
@@ -57,7 +57,7 @@ function stopped(kind: string, agent: RunningAgent | undefined, longest: number)
 
 function killed(
   kind: string,
-  { wardens }: Scene,
+  { restarter }: Scene,
   agent: RunningAgent | undefined,
   how?: ProcessCircumstances,
 ) {
@@ -65,7 +65,7 @@ function killed(
     agent && {
       kind,
       what: `${agent.name} is killed${how ? `, and starts again with ${JSON.stringify(how)}` : ""}`,
-      begin: () => wardens.kill(agent, how),
+      begin: () => restarter.kill(agent, how),
     }
   );
 }
@@ -130,16 +130,16 @@ export const chaosFaults: readonly (readonly [number, Draw])[] = [
         agent && {
           kind: "SIGTERM agent",
           what: `${agent.name} is asked to end`,
-          begin: () => scene.wardens.end(agent),
+          begin: () => scene.restarter.end(agent),
         }
       );
     },
   ],
   [
     3,
-    ({ cluster, random, wardens }) => {
+    ({ cluster, random, restarter }) => {
       const name = random.pick([...cluster.webhooks.keys()]);
-      return { kind: "SIGKILL webhook", what: `${name} is killed`, begin: () => wardens.killWebhook(name) };
+      return { kind: "SIGKILL webhook", what: `${name} is killed`, begin: () => restarter.killWebhook(name) };
     },
   ],
   [
@@ -236,13 +236,13 @@ export const chaosFaults: readonly (readonly [number, Draw])[] = [
   ],
   [
     8,
-    ({ cluster, random, wardens }) => {
+    ({ cluster, random, restarter }) => {
       const name = random.pick(cluster.validators);
       return {
         kind: "validator suspended",
         what: `${name} is suspended for a while`,
         begin: () => cluster.suspend(name, true),
-        end: () => wardens.resume(name),
+        end: () => restarter.resume(name),
         longest: 15_000,
       };
     },

@@ -3,7 +3,7 @@ import { describe, it } from "node:test";
 import { makePeer } from "../agent/publish/makePeer.ts";
 import { makeStored } from "../agent/publish/makeStored.ts";
 import type { AuditedWrite } from "./auditLog.ts";
-import { judgeWrites } from "./checkWrites.ts";
+import { checkWrites } from "./checkWrites.ts";
 import type { Presence } from "./findPresences.ts";
 
 const now = 1_000_000;
@@ -41,7 +41,7 @@ describe("the judgement of what was written", () => {
 
   it("finds nothing wrong with lists that grow out of one another, and their copies", () => {
     const writes = [write("a", "1.1", [1, 2]), write("a", "1.2", [1, 2]), write("b", "2.1", [1, 2])];
-    assert.deepEqual(judgeWrites([...writes, ...writes.map(copy)], both), []);
+    assert.deepEqual(checkWrites([...writes, ...writes.map(copy)], both), []);
   });
 
   const wrong: readonly (readonly [string, readonly AuditedWrite[], readonly Presence[], RegExp])[] = [
@@ -73,5 +73,5 @@ describe("the judgement of what was written", () => {
     ],
   ];
   for (const [what, writes, presences, complaint] of wrong)
-    it(`finds ${what}`, () => assert.match(judgeWrites(writes, presences).join(), complaint));
+    it(`finds ${what}`, () => assert.match(checkWrites(writes, presences).join(), complaint));
 });

@@ -6,7 +6,7 @@ import { compareRevisions, formatRevision, type Revision } from "../../lib/contr
 import type { AuditedWrite } from "./auditLog.ts";
 import type { Presence } from "./findPresences.ts";
 
-/** Maximum staleness of a published picture plus request latency, in milliseconds. */
+/** Maximum staleness of a published view plus request latency, in milliseconds. */
 const staleness = 80_000;
 
 /**
@@ -14,7 +14,7 @@ const staleness = 80_000;
  * continuously present validator is omitted, no long-gone validator is listed, keys are consistent, and copies match
  * the list.
  */
-export function judgeWrites(
+export function checkWrites(
   writes: readonly AuditedWrite[],
   presences: readonly Presence[],
 ): readonly string[] {

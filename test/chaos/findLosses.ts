@@ -68,7 +68,7 @@ function troubles({ apply, discovery, publish }: Status, hash: string): readonly
 }
 
 /** Returns a sentence for each problem with the requests that the fake Cores received. */
-export function judgeCores({ cores }: ChaosCluster): readonly string[] {
+export function checkCores({ cores }: ChaosCluster): readonly string[] {
   const addresses = new Set([...cores.values()].map(({ model }) => model.address));
   return [...cores].flatMap(([pod, { model }]) =>
     model.requests.flatMap((request) => {

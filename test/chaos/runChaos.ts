@@ -7,10 +7,10 @@ import { SeededRandom } from "../simulation/SeededRandom.ts";
 import { readAuditLog } from "./auditLog.ts";
 import { ChaosCluster } from "./ChaosCluster.ts";
 import { type ChaosFault, chaosFaults, type Scene } from "./chaosFaults.ts";
-import { findLosses, judgeCores } from "./findLosses.ts";
+import { findLosses, checkCores } from "./findLosses.ts";
 import { findPresences } from "./findPresences.ts";
-import { judgeWrites } from "./checkWrites.ts";
-import { Wardens } from "./Restarter.ts";
+import { checkWrites } from "./checkWrites.ts";
+import { Restarter } from "./Restarter.ts";
 
 export interface ChaosOptions {
   /** Folder of etcd and kube-apiserver. */
@@ -40,26 +40,26 @@ const shortest = 500;
 
 const usuallyLongest = 8_000;
 
-const lookPause = 300;
+const pollInterval = 300;
 
 /** Injects faults into a real cluster and reports violations. */
 export async function runChaos(options: ChaosOptions): Promise<ChaosOutcome> {
   const directory = await mkdtemp(join(tmpdir(), "chaos-"));
   const cluster = await ChaosCluster.begin(options.binaries, directory);
   const random = new SeededRandom(options.seed);
-  const wardens = new Wardens(cluster, random.fork());
-  const watching = wardens.run(cluster.signal);
+  const restarter = new Restarter(cluster, random.fork());
+  const watching = restarter.run(cluster.signal);
   try {
     let losses: readonly string[] = [];
     const well = async (): Promise<boolean> => {
       losses = await findLosses(cluster).catch((error: unknown) => [String(error)]);
-      if (losses.length > 0) await systemClock.sleep(lookPause, cluster.signal);
+      if (losses.length > 0) await systemClock.sleep(pollInterval, cluster.signal);
       return losses.length === 0;
     };
     await eventually("all is well at first", longPatience, well).catch((error: unknown) => {
       throw new Error(`nothing was mistreated yet, and ${losses.join("; ")}`, { cause: error });
     });
-    const kinds = await mistreat({ cluster, random, wardens }, options);
+    const kinds = await injectFaults({ cluster, random, restarter }, options);
     options.say("the faults are over");
     const began = performance.now();
     const healed = await eventually("all is well again", longPatience, well).catch(() => false);
@@ -68,10 +68,10 @@ export async function runChaos(options: ChaosOptions): Promise<ChaosOutcome> {
     const writes = await readAuditLog(join(cluster.control.running.directory, "audit.log"));
     const presences = findPresences(writes, cluster.asks);
     const violations = [
-      ...wardens.crashes,
+      ...restarter.crashes,
       ...losses,
-      ...judgeWrites(writes, presences),
-      ...judgeCores(cluster),
+      ...checkWrites(writes, presences),
+      ...checkCores(cluster),
     ];
     return {
       kinds,
@@ -86,7 +86,7 @@ export async function runChaos(options: ChaosOptions): Promise<ChaosOutcome> {
   }
 }
 
-async function mistreat(scene: Scene, options: ChaosOptions): Promise<ReadonlyMap<string, number>> {
+async function injectFaults(scene: Scene, options: ChaosOptions): Promise<ReadonlyMap<string, number>> {
   const { cluster, random } = scene;
   const kinds = new Map<string, number>();
   const ends: Promise<unknown>[] = [];
@@ -102,7 +102,7 @@ async function mistreat(scene: Scene, options: ChaosOptions): Promise<ReadonlyMa
   }
   await Promise.allSettled(ends);
   for (const line of cluster.lines.values()) line.mend();
-  await scene.wardens.resumed();
+  await scene.restarter.resumed();
   return kinds;
 }
 

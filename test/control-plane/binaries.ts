@@ -114,7 +114,7 @@ export async function findBinaries(
 }
 
 async function missingFrom(directory: string, names: readonly string[]): Promise<string[]> {
-  const looks = names.map(async (name) => {
+  const checks = names.map(async (name) => {
     try {
       await access(join(directory, name), constants.X_OK);
       return [];
@@ -122,7 +122,7 @@ async function missingFrom(directory: string, names: readonly string[]): Promise
       return [name];
     }
   });
-  return (await Promise.all(looks)).flat();
+  return (await Promise.all(checks)).flat();
 }
 
 /** Reports the progress of a long build. */

@@ -4,7 +4,6 @@ import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
 import { after, before, it } from "node:test";
 import { fileURLToPath } from "node:url";
-import { clientGo, configReloader, controllerRuntime } from "../../tools/bench/peers/binaries.ts";
 import { binaryCache, controlPlaneBinaries, nodeBinaries } from "./binaries.ts";
 
 let folder = "";
@@ -38,7 +37,7 @@ it("files that are not build inputs cause no rebuild", async () => {
   assert.equal(await cache(), one);
 });
 
-it("finds the pinned modules of every program that is built", async () => {
-  for (const set of [controlPlaneBinaries, nodeBinaries, clientGo, configReloader, controllerRuntime])
+it("finds the pinned modules of the control plane and the node", async () => {
+  for (const set of [controlPlaneBinaries, nodeBinaries])
     assert.match(await binaryCache({ XDG_CACHE_HOME: "/cache" }, set), /^\/cache\//);
 });

@@ -101,9 +101,9 @@ export class Report {
   async until<T>(
     what: string,
     within: number,
-    look: () => Promise<T | undefined | false> | T | undefined | false,
+    check: () => Promise<T | undefined | false> | T | undefined | false,
   ): Promise<T> {
-    return this.during(`until ${what}`, eventually(what, within, look));
+    return this.during(`until ${what}`, eventually(what, within, check));
   }
 
   /** Runs one step. If it throws, the step fails and the demo continues. */

@@ -13,7 +13,7 @@ import type { LinkedStage } from "../lab/stage/LinkedStage.ts";
 import { Stage } from "../lab/stage/Stage.ts";
 import { FakeCores, type StageCore, type StageCores } from "../lab/stage/StageCore.ts";
 import { clusterNames, openClusters, runClusterSteps } from "./clusters.ts";
-import { lookAround } from "./sampleCommands.ts";
+import { sampleCommands } from "./sampleCommands.ts";
 import { Report } from "./Report.ts";
 import { runRolloutStep } from "./rolloutStep.ts";
 import { runFaults, runSteps } from "./steps.ts";
@@ -167,7 +167,7 @@ async function play(report: Report, options: Options): Promise<number> {
     held = report.summarize();
     if (!options.keep) return;
     report.say("\nEverything goes on running. In another terminal:\n");
-    for (const command of lookAround(stage, folder("../../dist/cli.js"))) report.command(command);
+    for (const command of sampleCommands(stage, folder("../../dist/cli.js"))) report.command(command);
     report.say(`\nLogs of all programs are in ${directory}`);
     report.say("Ctrl-C ends everything and cleans up.");
     await interrupted;

@@ -5,7 +5,7 @@ import type { Stage } from "../lab/stage/Stage.ts";
  * Commands to paste into another terminal while the stage is open. The first sets up the others. `cli` is the path of
  * the CLI.
  */
-export function lookAround(stage: Stage, cli: string): readonly string[] {
+export function sampleCommands(stage: Stage, cli: string): readonly string[] {
   const { namespace, plane } = stage;
   const tools = plane.tools === undefined ? "" : ` PATH="${plane.tools}:$PATH"`;
   // Without a kubelet, a real API server can't reach the agents.

@@ -298,8 +298,8 @@ export async function runFaults(stage: Stage, report: Report): Promise<void> {
   });
   await report.step("Suspend three of four at once", async (say) => {
     await Promise.all(["beta", "delta", "gamma"].map((name) => stage.suspend(name, true)));
-    await report.until("a second look agrees", longPatience, async () => (await listed(stage)) === 1);
-    say("published after the second look");
+    await report.until("a second check agrees", longPatience, async () => (await listed(stage)) === 1);
+    say("published after the second check");
     await Promise.all(["beta", "delta", "gamma"].map((name) => stage.suspend(name, false)));
     await meshed({ stage, report }, four, say);
     return undefined;

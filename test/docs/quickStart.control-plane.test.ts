@@ -21,7 +21,7 @@ const page = "docs/quick-start.md";
 const blocks = readCommandBlocks(page, await readFile(folder(`../../${page}`), "utf8"));
 
 /** The blocks between installing the chart and cleaning up, except those that need nodes. */
-const story = blocks
+const steps = blocks
   .slice(
     blocks.findIndex(({ commands }) => commands.includes("namespace.yaml")),
     blocks.findIndex(({ commands }) => commands.includes("delete -f")),
@@ -52,15 +52,15 @@ describe("the quick start, with the real webhook and real agents", { skip: plane
   });
 
   it("has all that a reader does between installing and cleaning up", () => {
-    assert.equal(story.length, 6);
-    assert.equal(story.filter(({ needs }) => needs === "agents").length, 3);
+    assert.equal(steps.length, 6);
+    assert.equal(steps.filter(({ needs }) => needs === "agents").length, 3);
   });
 
-  for (const { commands, line, sees } of story)
+  for (const { commands, line, sees } of steps)
     it(`line ${line}: ${commands.split("\n")[0]}`, async () => {
       const lines = commands.trim().split("\n");
       // Run `apply` commands once. Retry the others until they print the documented output.
-      const [acting, looking] = [
+      const [acting, reading] = [
         lines.filter((each) => / apply /.test(each)),
         lines.filter((each) => !/ apply /.test(each)),
       ];
@@ -69,7 +69,7 @@ describe("the quick start, with the real webhook and real agents", { skip: plane
       if (commands.includes("namespace.yaml"))
         await runCommands(plane, "kubectl -n stellar create serviceaccount default");
       await eventually(`it prints ${sees.join(", ")}`, 60_000, async () => {
-        const printed = looking.length > 0 ? await runCommands(plane, looking.join("\n")) : "";
+        const printed = reading.length > 0 ? await runCommands(plane, reading.join("\n")) : "";
         return sees.every((word) => printed.includes(word));
       });
     });

@@ -13,7 +13,7 @@ import type { Fleet } from "../../cli/page/Fleet.ts";
 import { renderLogLine } from "../../cli/logsCommand.ts";
 import type { KubeObject } from "../../lib/kube/KubeObject.ts";
 import { findBinaries } from "../control-plane/binaries.ts";
-import { lookAround } from "../demo/sampleCommands.ts";
+import { sampleCommands } from "../demo/sampleCommands.ts";
 import { eventually, longPatience, patience } from "../lab/eventually.ts";
 import { runCommand } from "../lab/runCommand.ts";
 import type { LogLine } from "../lab/stage/ManagedProcess.ts";
@@ -128,7 +128,7 @@ describe("the command line beside real agents", () => {
   it("is shown by the commands that the demo prints", async () => {
     const tools = await findBinaries(process.env);
     const env = { ...process.env, PATH: `${tools ?? ""}${delimiter}${process.env["PATH"] ?? ""}` };
-    const [setUp = "", ...commands] = lookAround(stage, folder("../../dist/cli.js"));
+    const [setUp = "", ...commands] = sampleCommands(stage, folder("../../dist/cli.js"));
     for (const command of commands) {
       if (command.endsWith("dashboard") || (tools === undefined && command.startsWith("kubectl"))) continue;
       // The patch has no effect: later tests need all validators.

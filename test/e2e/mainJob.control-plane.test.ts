@@ -25,7 +25,7 @@ interface AgentStatus {
 describe("the main job on a real kube-apiserver", { skip: control.skip }, () => {
   let directory: string;
   let stage: Stage<StagedFakeCore>;
-  const story: string[] = [];
+  const output: string[] = [];
 
   before(async () => {
     directory = await mkdtemp(join(tmpdir(), "main-job-"));
@@ -56,10 +56,10 @@ describe("the main job on a real kube-apiserver", { skip: control.skip }, () => 
     (await stage.agent(pod).status()) as unknown as AgentStatus;
 
   it("holds in every step, from the label to the killed leader", async () => {
-    const report = new Report({ write: (text) => story.push(text) });
+    const report = new Report({ write: (text) => output.push(text) });
     await runSteps(stage, report, folder("../../examples"));
     const failed = report.results.filter(({ held }) => !held).map(({ step }) => step);
-    assert.deepEqual(failed, [], story.join(""));
+    assert.deepEqual(failed, [], output.join(""));
   });
 
   it("has its document written by an agent that the API server knows as the Lease's pod", async () => {
@@ -164,9 +164,9 @@ describe("the main job on a real kube-apiserver", { skip: control.skip }, () => 
     const before = core.model.requests.length;
     await core.start();
     const since = (): readonly string[] => core.model.requests.slice(before).map(({ target }) => target);
-    const looks = (): number => since().filter((target) => target.startsWith("/info")).length;
+    const checks = (): number => since().filter((target) => target.startsWith("/info")).length;
     const reloads = (): number => since().filter((target) => target.includes("config-reload")).length;
-    await eventually("its health was asked for three times", longPatience, () => looks() >= 3);
+    await eventually("its health was asked for three times", longPatience, () => checks() >= 3);
     assert.equal(reloads(), 0);
     core.model.script = {};
     await eventually("it is asked to reload once it is healthy", longPatience, () => reloads() === 1);

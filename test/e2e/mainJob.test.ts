@@ -18,11 +18,11 @@ it("the built webhook and agents do the main job, from the label to the killed l
   const place = { namespace: "stellar", dist: path("../../dist"), directory };
   const stage = await Stage.open({ plane, cores: new FakeCores(), ...place });
   try {
-    const story: string[] = [];
-    const report = new Report({ write: (text) => story.push(text) });
+    const output: string[] = [];
+    const report = new Report({ write: (text) => output.push(text) });
     await runSteps(stage, report, path("../../examples"));
     const failed = report.results.filter(({ held }) => !held).map(({ step }) => step);
-    assert.deepEqual(failed, [], story.join(""));
+    assert.deepEqual(failed, [], output.join(""));
     assert.ok(report.results.length > 0);
   } finally {
     await stage.close();

@@ -110,7 +110,7 @@ describe("two webhook replicas, and pods created throughout", { skip: control.sk
     await systemClock.sleep(1000, call.signal);
     assert.equal((await replica.process.stop()).code, 0);
   };
-  const tell = (what: string, { pods, bare: without }: { pods: number; bare: readonly string[] }): void =>
+  const report = (what: string, { pods, bare: without }: { pods: number; bare: readonly string[] }): void =>
     console.log(`${what}: ${without.length} of ${pods} pods without an agent`);
 
   const injectedAgain = async (what: string): Promise<void> => {
@@ -181,7 +181,7 @@ describe("two webhook replicas, and pods created throughout", { skip: control.sk
       await write(({ signing }) => ({ signing: next, next: undefined, previous: [signing.certificate] }));
       await eventually("both serve certificates of the new one", patience, () => served() === 2);
     });
-    tell("CA rotated, leaves renewed", result);
+    report("CA rotated, leaves renewed", result);
     assert.deepEqual(result.bare, []);
   });
 
@@ -192,7 +192,7 @@ describe("two webhook replicas, and pods created throughout", { skip: control.sk
       await start("four");
       await stopAfterWait("two");
     });
-    tell("rolling restart", result);
+    report("rolling restart", result);
     assert.deepEqual(result.bare, []);
   });
 
@@ -231,7 +231,7 @@ describe("two webhook replicas, and pods created throughout", { skip: control.sk
       refresh();
       await start("five");
     });
-    tell("SIGKILL of one", result);
+    report("SIGKILL of one", result);
     await eventually("all are injected again", patience, async () => {
       bare = [];
       for (let pod = 0; pod < 20; pod += 1) await createPod();

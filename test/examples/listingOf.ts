@@ -7,7 +7,7 @@ import { planServices } from "../../webhook/provision/plan/planServices.ts";
 import { slicesOfService } from "../lab/slicesOfService.ts";
 import { emptyCluster, provisionSettings } from "../webhook/provision/emptyCluster.ts";
 
-/** The agents' picture for a pod behind the provisioner's Services, and for its owner if that is a StellarNode. */
+/** The agents' view for a pod behind the provisioner's Services, and for its owner if that is a StellarNode. */
 export function listingOf(pod: KubeObject, owner?: KubeObject): PeerView {
   const bare: readonly ClusterPod[] = [{ ...pod, status: { podIP: "10.1.2.3" } }];
   const observed = { ...emptyCluster, namespaces: [pod.metadata.namespace ?? ""], bare };

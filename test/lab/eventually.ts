@@ -10,20 +10,20 @@ export const patience = 25_000;
 export const longPatience = 120_000;
 
 /**
- * Polls `look` every 20 ms, and resolves with its first result that is neither undefined nor false. After `within`
- * milliseconds, rejects with the last error from `look` or with a timeout message. An error only means "not yet", so
- * `look` is no place to assert what must hold throughout.
+ * Polls `check` every 20 ms, and resolves with its first result that is neither undefined nor false. After `within`
+ * milliseconds, rejects with the last error from `check` or with a timeout message. An error only means "not yet", so
+ * `check` is no place to assert what must hold throughout.
  */
 export async function eventually<T>(
   what: string,
   within: number,
-  look: () => Promise<T | undefined | false> | T | undefined | false,
+  check: () => Promise<T | undefined | false> | T | undefined | false,
 ): Promise<T> {
   const end = performance.now() + within;
   let last: unknown;
   for (;;) {
     try {
-      const found = await look();
+      const found = await check();
       if (found !== undefined && found !== false) return found;
       last = undefined;
     } catch (error) {

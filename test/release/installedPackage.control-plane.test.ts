@@ -39,10 +39,10 @@ it("the package, installed outside the checkout, does the main job", { skip: con
       directory: join(scratch, "stage"),
     });
     stage = staged;
-    const story: string[] = [];
-    const report = new Report({ write: (text) => story.push(text) });
+    const output: string[] = [];
+    const report = new Report({ write: (text) => output.push(text) });
     await runSteps(staged, report, resolve("examples"));
-    assert.ok(report.results.length > 0 && report.results.every(({ held }) => held), story.join(""));
+    assert.ok(report.results.length > 0 && report.results.every(({ held }) => held), output.join(""));
   } finally {
     await stage?.close();
     await rm(scratch, { recursive: true, force: true });

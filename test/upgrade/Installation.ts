@@ -113,7 +113,7 @@ export class Installation {
     await eventually("the webhook is ready", patience, () => webhook.ready());
   }
 
-  /** Plays cert-manager and its cainjector. */
+  /** Stands in for cert-manager and its cainjector. */
   async #issueCertificate(): Promise<void> {
     const authority = await issueAuthority(Date.now());
     const leaf = await issueLeaf(authority, ["127.0.0.1", `${release}.${names.namespace}.svc`]);

@@ -38,8 +38,8 @@ export interface Validator {
 }
 
 /**
- * Validators whose agents are of different versions. Plays the operator, with a Service for each StellarNode, and the
- * endpoint slice controller. Unlike on a Stage, a new pod gets a new address.
+ * Validators whose agents are of different versions. Stands in for the operator, with a Service for each StellarNode,
+ * and the endpoint slice controller. Unlike on a Stage, a new pod gets a new address.
  */
 export class MixedFleet {
   readonly #plane: Plane;

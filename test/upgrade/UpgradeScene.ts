@@ -48,13 +48,13 @@ export class UpgradeScene {
     this.fleet = new MixedFleet(this.plane, directory);
   }
 
-  static async play(test: TestContext, story: (scene: UpgradeScene) => Promise<void>): Promise<void> {
+  static async play(test: TestContext, scenario: (scene: UpgradeScene) => Promise<void>): Promise<void> {
     const control = await useControlPlane(import.meta.url, { alone: "fresh" });
     if (control.skip) return test.skip(control.skip);
     const directory = await mkdtemp(join(tmpdir(), "upgrade-"));
     const scene = new UpgradeScene(test, control, directory);
     try {
-      await story(scene);
+      await scenario(scene);
     } finally {
       await Promise.all([scene.fleet.close(), scene.installation.close()]);
       await scene.plane.close();
@@ -62,7 +62,7 @@ export class UpgradeScene {
     }
   }
 
-  /** Runs one step of a story. A failure names the step, and what the programs complained about. */
+  /** Runs one step of a scenario. A failure names the step and includes the programs' warnings. */
   async step(name: string, act: () => Promise<void>): Promise<void> {
     const start = performance.now();
     await act().catch((cause: unknown) => {

@@ -1,6 +1,6 @@
 /**
  * Upgrades each release to this tree, with the programs that were released. `--test-name-pattern` chooses a release or
- * a story. UPGRADE_TO=COMMIT upgrades to that commit instead.
+ * a scenario. UPGRADE_TO=COMMIT upgrades to that commit instead.
  */
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
@@ -41,7 +41,7 @@ async function link({ control, plane }: UpgradeScene, { dist }: Build): Promise<
   await applyLink(plane.api, printed);
 }
 
-async function upgradeStory(scene: UpgradeScene, release: Release, certManager: boolean): Promise<void> {
+async function upgradeScenario(scene: UpgradeScene, release: Release, certManager: boolean): Promise<void> {
   const { fleet, installation } = scene;
   const [old, next] = [await releasedBuild(release.commit), await target()];
   const hasLink = release.links && (certManager || !release.certManager);
@@ -116,14 +116,14 @@ async function readCleanup(): Promise<string> {
   return commands.replaceAll("FULLNAME", releaseName);
 }
 
-// Each story has its own API server, and mostly waits.
+// Each scenario has its own API server, and mostly waits.
 describe("earlier releases", { concurrency: 2 }, () => {
   for (const release of releases)
     for (const certManager of release.certManager ? [false, true] : [false])
       it(
         `upgrades ${release.commit} with ${certManager ? "cert-manager" : "default values"}`,
         { timeout },
-        (test) => UpgradeScene.play(test, (scene) => upgradeStory(scene, release, certManager)),
+        (test) => UpgradeScene.play(test, (scene) => upgradeScenario(scene, release, certManager)),
       );
 
   it(

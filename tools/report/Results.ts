@@ -1,6 +1,5 @@
 import { readFile } from "node:fs/promises";
 import type { Figure } from "./Figure.ts";
-import type { Settings } from "../bench/settings.ts";
 
 /** The latest complete run of one part. */
 export interface PartResult {
@@ -9,7 +8,12 @@ export interface PartResult {
   readonly ended: string;
   /** Of the product. */
   readonly version: string;
-  readonly settings: Settings;
+  /** The sizes that the tables name. The file holds all of the run's settings. */
+  readonly settings: {
+    readonly validators: number;
+    readonly restSeconds: number;
+    readonly fleets: readonly number[];
+  };
   readonly machine: {
     readonly node: string;
     readonly platform: string;

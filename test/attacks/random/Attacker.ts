@@ -51,7 +51,7 @@ export class Attacker {
   async run(signal: AbortSignal): Promise<void> {
     const { identity, pause, random } = this.#options;
     while (!signal.aborted) {
-      if (identity !== undefined && random.chance(0.2)) await this.#usurp(identity);
+      if (identity !== undefined && random.chance(0.2)) await this.#takeLease(identity);
       else await this.#send(drawAttack(random, this.#options.aims));
       await systemClock.sleep(random.integer(...pause), signal).catch(() => undefined);
     }
@@ -101,7 +101,7 @@ export class Attacker {
   }
 
   /** Acquires the Lease by the rules, and publishes a list that contains only a bogus peer. */
-  async #usurp(identity: string): Promise<void> {
+  async #takeLease(identity: string): Promise<void> {
     const { aims, api } = this.#options;
     const { longestLease, peers: namespace } = aims;
     const leases = leasesOf(aims);

@@ -29,12 +29,12 @@ describe("a fleet under random attacks", { skip: control.skip }, () => {
 
   async function well(what: string): Promise<void> {
     let losses: readonly string[] = [];
-    const look = async (): Promise<boolean> => {
+    const check = async (): Promise<boolean> => {
       losses = await scene.losses().catch((error: unknown) => [String(error)]);
       if (losses.length > 0) await systemClock.sleep(200, new AbortController().signal);
       return losses.length === 0;
     };
-    await eventually(what, patience, look).catch((error: unknown) => {
+    await eventually(what, patience, check).catch((error: unknown) => {
       throw new Error(`${what}: ${losses.join("; ")}`, { cause: error });
     });
   }

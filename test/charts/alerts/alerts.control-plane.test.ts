@@ -285,15 +285,15 @@ describe("each alert of the chart, by the fault that it is for", { skip }, () =>
     const cores = network.startMany(3);
     for (const core of cores) for (const other of cores) network.network.connect(core, other.address);
     const [core, last] = cores as [CoreModel, CoreModel];
-    const look = async (seconds: number): Promise<void> => {
+    const reconcile = async (seconds: number): Promise<void> => {
       await network.clock.advance(seconds * 1_000);
       const info = await new ModelCoreApi(core).info(new AbortController().signal);
       apply.reconciled({ ...healthy, quorum: info.ok ? info.value.quorum : undefined });
     };
-    await look(60);
+    await reconcile(60);
     await scene.after(15);
     last.stop();
-    await look(10);
+    await reconcile(10);
     await scene.after(11, "StellarPeerQuorumAtRisk");
   });
 

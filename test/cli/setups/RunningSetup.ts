@@ -41,9 +41,9 @@ export interface Site {
 const noFiles = { read: () => Promise.resolve(undefined), watch: () => ({ close: () => Promise.resolve() }) };
 
 /**
- * A user's manifests at work, in one process: the product's injection, provisioner and agents, with model Cores and
+ * Runs a user's manifests in one process: the product's injection, provisioner and agents, with model Cores and
  * stand-ins for Kubernetes' controllers. Each Core also has a peer outside the cluster, so it looks healthy even if it
- * finds no validator. That is the case in which only the tools can tell.
+ * finds no validator. In that case, only the command line shows the problem.
  */
 export class RunningSetup {
   readonly #site: Site;

@@ -6,7 +6,7 @@ import { corePortsOf } from "../../../webhook/inject/corePorts.ts";
 import { podOf } from "../../examples/podOf.ts";
 import type { CoreModelOptions } from "../../lab/fake-core/CoreModel.ts";
 
-/** What a Core's own configuration says. A mistake in a manifest does not change it. */
+/** Facts from a Core's own configuration. A mistake in a manifest does not change it. */
 export interface CoreFacts extends Pick<
   CoreModelOptions,
   "inboundSlots" | "outboundSlots" | "preferredKeys" | "preferredOnly"

@@ -32,7 +32,7 @@ export interface Pod extends KubeObject {
   };
 }
 
-/** The parts of an agent's `/status` that a run looks at. */
+/** The parts of an agent's `/status` that a run checks. */
 export interface AgentStatus {
   readonly discovery: {
     readonly source?: string | null;
@@ -59,7 +59,7 @@ export interface PublishedList {
   readonly revision: string;
   /** SHA-256 of its peers.json, in hex. */
   readonly hash: string;
-  /** Without the networks, which the leader may know and a picture does not. */
+  /** Without the networks, which the leader may know and a view does not. */
   readonly addressHash: string;
   readonly pods: readonly string[];
   readonly addresses: readonly string[];

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { it } from "node:test";
 import { Spreads } from "./Run.ts";
 
-it("the changes of a run become a table, with the files' time where it was looked at", () => {
+it("the changes of a run become a table, with the files' time where it was measured", () => {
   const spreads = new Spreads();
   const spread = { published: 1_040, received: 2_000, connected: 10_460, revision: "1.2" };
   assert.equal(

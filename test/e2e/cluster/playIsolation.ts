@@ -16,7 +16,7 @@ const pod = `${name}-0`;
 
 const restFor = 120_000;
 
-/** True while the agent's picture is no older than one poll interval. */
+/** True while the agent's view is no older than one poll interval. */
 function seesTheApi({ discovery }: AgentStatus): boolean {
   return (discovery.ageSeconds ?? Infinity) < 30 && Object.keys(discovery.failures).length === 0;
 }
@@ -94,9 +94,9 @@ async function isCutOff({ cluster }: Run, say: Say): Promise<boolean> {
     // The agent may get its permissions after it starts. A denial shows that it reached the server.
     return Object.values(discovery.failures).find((failure) => !failure.includes("forbidden"));
   };
-  const look = async (): Promise<string | boolean | undefined> =>
+  const check = async (): Promise<string | boolean | undefined> =>
     (await says()) ?? seesTheApi(await cluster.status(namespace, pod));
-  let found = await eventually("it sees the API server, or says that it does not", 60_000, look);
+  let found = await eventually("it sees the API server, or says that it does not", 60_000, check);
   if (found === true) {
     // The agent may have connected before the policy took effect. Established connections often survive.
     const inAgent = ["exec", pod, "-n", namespace, "-c", "peer-agent", "--"];
@@ -107,7 +107,7 @@ async function isCutOff({ cluster }: Run, say: Say): Promise<boolean> {
         ({ name, restartCount, ready }) => name === "peer-agent" && restartCount > 0 && ready,
       );
     });
-    found = await eventually("it sees the API server, or says that it does not", 60_000, look);
+    found = await eventually("it sees the API server, or says that it does not", 60_000, check);
   }
   if (found === true) say("THIS CLUSTER DOES NOT ENFORCE NETWORKPOLICIES: the agent reaches the API server");
   else {

@@ -17,7 +17,7 @@ export async function playOperations(run: Run): Promise<void> {
   await upgrade(run);
   await missingImage(run);
   await runJob(run);
-  await look(run);
+  await inspect(run);
   await uninstall(run);
 }
 
@@ -37,7 +37,7 @@ async function restart({ cluster, fleet, report, spreads }: Run): Promise<void> 
   });
 }
 
-interface Told {
+interface PodEvent {
   readonly reason?: string;
   readonly regarding?: { readonly name?: string };
 }
@@ -67,11 +67,11 @@ async function upgrade({ cluster, fleet, report, spreads }: Run): Promise<void> 
     say(`status: ${await outdated(5)}`);
     const events = `/apis/events.k8s.io/v1/namespaces/${namespace}/events`;
     await eventually("an Event on each old pod", 60_000, async () => {
-      const { items } = await cluster.get<{ readonly items: readonly Told[] }>(events);
-      const told = new Set(
+      const { items } = await cluster.get<{ readonly items: readonly PodEvent[] }>(events);
+      const reported = new Set(
         items.filter(({ reason }) => reason === "AgentOutdated").map(({ regarding }) => regarding?.name),
       );
-      return five.every((name) => told.has(`${name}-0`));
+      return five.every((name) => reported.has(`${name}-0`));
     });
     say("each of the five has an Event AgentOutdated");
     const alpha = await cluster.pod(namespace, "alpha-0");
@@ -136,7 +136,7 @@ async function runJob({ cluster, report, core }: Run): Promise<void> {
   });
 }
 
-async function look({ cluster, report }: Run): Promise<void> {
+async function inspect({ cluster, report }: Run): Promise<void> {
   await report.step("logs, probes, explain and status from outside", async (say) => {
     const log = await cluster.kubectl("logs", "alpha-0", "-c", "peer-agent", "-n", namespace);
     assert.match(log, /"event":"peers.confirmed"/);
@@ -160,15 +160,15 @@ async function look({ cluster, report }: Run): Promise<void> {
 
 async function uninstall({ cluster, report }: Run): Promise<void> {
   await report.step("helm uninstall leaves validators alone", async (say) => {
-    const story = async (): Promise<readonly string[]> =>
+    const snapshot = async (): Promise<readonly string[]> =>
       (await cluster.pods(namespace)).map(({ metadata, status }) => {
         const restarts = (status.containerStatuses ?? []).map(({ restartCount }) => restartCount);
         return `${metadata.name} ${metadata.uid} ${restarts.join()}`;
       });
-    const before = await story();
+    const before = await snapshot();
     await cluster.helm("uninstall", release, "-n", system, "--wait", "--timeout=60s");
     await eventually("the webhook is gone", 60_000, async () => (await cluster.pods(system)).length === 0);
-    assert.deepEqual(await story(), before);
+    assert.deepEqual(await snapshot(), before);
     for (const name of five)
       // The agent does not query a Core's peers while that Core is briefly out of sync.
       await eventually(`${name} is connected to all others`, 30_000, async () => {

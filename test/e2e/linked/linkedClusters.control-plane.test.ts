@@ -122,7 +122,7 @@ describe("three clusters with a validator each", { skip }, () => {
       (await west.linkTo("north"))?.problem,
       (await east.linkTo("north"))?.problem,
     ];
-    await eventually("both tell", longPatience, async () => {
+    await eventually("both report it", longPatience, async () => {
       return (await problems()).join() === "refused,untrusted";
     });
     await keepAll();

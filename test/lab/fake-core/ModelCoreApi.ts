@@ -68,11 +68,11 @@ export class ModelCoreApi implements CoreApi {
   }
 
   info(signal: AbortSignal): Promise<CoreResult<CoreInfo>> {
-    return this.#look("/info", infoOf, readInfo, signal);
+    return this.#query("/info", infoOf, readInfo, signal);
   }
 
   peers(signal: AbortSignal): Promise<CoreResult<CorePeers>> {
-    return this.#look("/peers?fullkeys=true", peersOf, readPeers, signal);
+    return this.#query("/peers?fullkeys=true", peersOf, readPeers, signal);
   }
 
   connect(ip: string, port: number, signal: AbortSignal): Promise<CoreResult<void>> {
@@ -95,7 +95,7 @@ export class ModelCoreApi implements CoreApi {
     return this.#call(this.#reloadPath, readConfigReload, signal);
   }
 
-  async #look<T>(
+  async #query<T>(
     target: string,
     show: (core: CoreModel, asked: RecordedRequest) => T,
     read: (answer: CoreAnswer) => CoreResult<T>,

@@ -109,7 +109,7 @@ export class Overlay {
     if (link.authenticatedAt !== undefined) onChange();
   }
 
-  /** The Core is gone, and its peers get no word of it. */
+  /** The Core is gone, and its peers are not notified. */
   vanish(core: CoreModel): void {
     const { links, timeline } = this.#options;
     for (const link of links.of(core))

@@ -18,7 +18,7 @@ export class Tracking {
   catchUp: CatchUp | undefined;
   /** The number of quorum members that agreed on the last ledger. */
   agreed = 1;
-  /** Who voted on the last two ledgers, the latest first. */
+  /** The validators that voted on the last two ledgers, the latest first. */
   votes: readonly { readonly ledger: number; readonly voters: readonly string[] }[] = [];
 
   /** `waits`: started with --wait-for-consensus. Without it, Core says `Synced!` at once. */

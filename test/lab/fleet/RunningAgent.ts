@@ -80,8 +80,8 @@ export class RunningAgent {
     return this.log.about("discovery.synced").length > 0;
   }
 
-  /** Milliseconds since its picture was last proven. */
-  pictureAge(): number {
+  /** Milliseconds since its view was last confirmed. */
+  viewAge(): number {
     return (this.status().discovery.ageSeconds ?? Infinity) * 1_000;
   }
 

@@ -12,7 +12,7 @@ const labels = { "stellar.org/node-type": "Validator" };
 
 /** StellarNodes and their slices on a real API server, as the operator and kube-controller-manager write them. */
 export class ValidatorFleet {
-  /** If no endpoint names a pod, every agent stands for election, as in a fleet of up to seven. */
+  /** If no endpoint names a pod, every agent is a candidate, as in a fleet of up to seven. */
   namesPods = true;
   readonly #api: KubeApi;
   readonly #namespace: string;
@@ -39,7 +39,7 @@ export class ValidatorFleet {
     );
   }
 
-  /** The pods of validators v0 to v(COUNT-1), in the order in which agents are chosen to stand for election. */
+  /** The pods of validators v0 to v(COUNT-1), in the order in which their agents become candidates. */
   pods(count: number): readonly string[] {
     const rank = (pod: string): string => hash("sha256", `${this.#namespace}/${pod}`);
     const pods = Array.from({ length: count }, (_, index) => `v${index}-0`);

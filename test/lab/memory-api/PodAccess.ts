@@ -16,7 +16,9 @@ export interface LogQuery {
   readonly follow: boolean;
 }
 
-/** What the API server asks of a pod's node. Each rejects or throws with the server's error. What is absent is not served. */
+/**
+ * The API server's calls to a pod's node. Each rejects or throws with the server's error. An absent call is not served.
+ */
 export interface PodAccess {
   /** Requests a path from a pod's HTTP server. */
   proxy(pod: PodPort, path: string, signal: AbortSignal): Promise<ApiAnswer>;

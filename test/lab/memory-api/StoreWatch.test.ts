@@ -21,48 +21,48 @@ function open(options: Partial<WatchOptions> = {}) {
     for await (const event of api.watch(configMaps, settings))
       events.push({ ...event, at: clock.monotonic() });
   })();
-  const told = () => events.map(({ type, at }) => `${type} at ${at}`);
-  return { clock, api, events, told, ended };
+  const received = () => events.map(({ type, at }) => `${type} at ${at}`);
+  return { clock, api, events, received, ended };
 }
 
 test("a watch is silent until its timeout if the store does not change", async () => {
-  const { clock, told, ended } = open();
+  const { clock, received, ended } = open();
   await clock.advance(299_999);
-  assert.deepEqual(told(), []);
+  assert.deepEqual(received(), []);
   await clock.advance(1);
   await ended;
-  assert.deepEqual(told(), ["ENDED at 300000"]);
+  assert.deepEqual(received(), ["ENDED at 300000"]);
 });
 
 test("news elsewhere come as a bookmark each minute, and two seconds before the end", async () => {
-  const { clock, api, told, ended } = open({ timeoutSeconds: 130 });
+  const { clock, api, received, ended } = open({ timeoutSeconds: 130 });
   await clock.advance(10);
   await api.create({ apiVersion: "v1", kind: "Namespace", metadata: { name: "elsewhere" } }, eachCall);
   await clock.advance(130_000);
   await ended;
   const bookmarks = ["BOOKMARK at 60000", "BOOKMARK at 120000", "BOOKMARK at 128000"];
-  assert.deepEqual(told(), [...bookmarks, "ENDED at 130000"]);
+  assert.deepEqual(received(), [...bookmarks, "ENDED at 130000"]);
 });
 
 test("silence is counted from the last event on", async () => {
-  const { clock, api, told, events, ended } = open({ maxSilence: 1_000 });
+  const { clock, api, received, events, ended } = open({ maxSilence: 1_000 });
   await clock.advance(900);
   await api.create(configMap("a"), eachCall);
   await clock.advance(5_000);
   await ended;
-  assert.deepEqual(told(), ["ADDED at 900", "ENDED at 1900"]);
+  assert.deepEqual(received(), ["ADDED at 900", "ENDED at 1900"]);
   assert.deepEqual(events.at(-1), { type: "ENDED", end: { reason: "silent" }, at: 1900 });
 });
 
 test("a watch that is open goes on when history is forgotten, a later one from there has expired", async () => {
-  const { clock, api, told } = open();
+  const { clock, api, received } = open();
   const { resourceVersion } = await api.list(configMaps, eachCall);
   await clock.advance(1);
   await api.create(configMap("a"), eachCall);
   api.expire();
   await api.create(configMap("b"), eachCall);
   await clock.advance(1);
-  assert.deepEqual(told(), ["ADDED at 1", "ADDED at 1"]);
+  assert.deepEqual(received(), ["ADDED at 1", "ADDED at 1"]);
   const options = { resourceVersion, timeoutSeconds: 1, maxSilence: 1_000, ...eachCall };
   const later: WatchEvent<KubeObject>[] = [];
   for await (const event of api.watch(configMaps, options)) later.push(event);

@@ -15,7 +15,7 @@ export async function openNamespace(
   await api.create({ apiVersion: "v1", kind: "ServiceAccount", metadata }, options);
 }
 
-/** The state in which agents find a cluster: an enabled namespace of validators, an empty list and a free Lease. */
+/** Creates the objects that agents expect: an enabled namespace of validators, an empty list and a free Lease. */
 export async function openPeersObjects(api: KubeApi, validators: string): Promise<void> {
   await openNamespace(api, names.namespace);
   await openNamespace(api, validators, { [labels.injection]: "enabled" });

@@ -60,7 +60,7 @@ describe("the proxy between an agent and its Core", () => {
     }
   });
 
-  it("complains of a connection that stood already when the agent last looked, and of no other", async () => {
+  it("complains of a connection that already existed at the agent's last check, and of no other", async () => {
     await ask("/peers");
     await ask("/connect?peer=10.0.0.2&port=11625");
     assert.equal(recorder.requests.at(-1)?.complaint, undefined);

@@ -31,7 +31,12 @@ it("requires two thirds of the quorum, or the given share", () => {
 
 it("sets the given number of outbound connections and the preferred peers", () => {
   const preferredKeys = ["Gbeta", "Ggamma"];
-  const told = coreConfiguration({ identity: identity("alpha"), ...rest, outboundSlots: 2, preferredKeys });
-  assert.match(told, /^TARGET_PEER_CONNECTIONS=2$/m);
-  assert.match(told, /^PREFERRED_PEER_KEYS=\["Gbeta","Ggamma"\]$/m);
+  const configured = coreConfiguration({
+    identity: identity("alpha"),
+    ...rest,
+    outboundSlots: 2,
+    preferredKeys,
+  });
+  assert.match(configured, /^TARGET_PEER_CONNECTIONS=2$/m);
+  assert.match(configured, /^PREFERRED_PEER_KEYS=\["Gbeta","Ggamma"\]$/m);
 });

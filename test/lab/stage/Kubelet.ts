@@ -49,7 +49,7 @@ export class RunningAgent {
   readonly healthPort: number;
   readonly #start: (circumstances?: ProcessCircumstances) => ManagedProcess;
   process: ManagedProcess;
-  /** What its container was started from. */
+  /** The image that its container was started from. */
   image: string | undefined;
   restarts = 0;
 

@@ -12,16 +12,16 @@ import type { ManagedProcess } from "./ManagedProcess.ts";
 /** A pod whose containers are processes and servers of this machine. */
 export interface LocalPod extends PodName {
   readonly ip: string;
-  /** For each port of the pod, the port on 127.0.0.1 that stands for it. */
+  /** For each port of the pod, the corresponding port on 127.0.0.1. */
   readonly ports: ReadonlyMap<number, number>;
-  /** The container that `process` stands for. The pod's other containers count as running. */
+  /** The container that `process` represents. The pod's other containers count as running. */
   readonly container: string;
   readonly image: string | undefined;
   readonly process: ManagedProcess;
   readonly restarts: number;
 }
 
-/** Milliseconds between two looks at the processes. */
+/** Milliseconds between two checks of the processes. */
 export const nodePeriod = 100;
 
 function containerStatus({ container, image, process, restarts }: LocalPod): object {
@@ -43,11 +43,11 @@ function podStatus(local: LocalPod, { spec }: ClusterPod): object {
 }
 
 /**
- * The only node of an in-memory cluster. It leads the API server to the processes that stand for pods and Services,
+ * The only node of an in-memory cluster. It routes the API server to the processes that represent pods and Services,
  * and reports their state as a kubelet and the Deployment controller would.
  */
 export class LocalNode implements PodAccess {
-  /** For each Service, as `namespace/name`, the port on 127.0.0.1 that stands for it. */
+  /** For each Service, as `namespace/name`, the corresponding port on 127.0.0.1. */
   readonly services: Map<string, number>;
   /** The pods that run now. */
   pods: () => readonly LocalPod[] = () => [];

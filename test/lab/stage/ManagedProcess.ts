@@ -60,7 +60,10 @@ function parseLine(text: string): LogLine {
   }
 }
 
-/** One Node program started by a test or the demo: its log is kept and written to a file; it never outlives us. */
+/**
+ * A Node program that a test or the demo starts. Its log is kept in memory and in a file. It never outlives this
+ * process.
+ */
 export class ManagedProcess {
   readonly name: string;
   readonly lines: LogLine[] = [];

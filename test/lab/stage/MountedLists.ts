@@ -19,7 +19,7 @@ export interface MountedListsOptions {
   readonly syncDelay: number;
 }
 
-/** Plays the kubelet for a list: writes each version of its ConfigMap to the mounted files of all pods. */
+/** Stands in for the kubelet: writes each version of its ConfigMap to the mounted files of all pods. */
 export class MountedLists {
   readonly #list: Reflector<ConfigMap>;
   readonly #changed = new Notifier();
@@ -47,7 +47,7 @@ export class MountedLists {
     this.#versions.delete(mount);
   }
 
-  /** Runs until the signal aborts; once it has settled, nothing is written any more. */
+  /** Runs until the signal aborts; writes nothing after it settles. */
   async run(signal: AbortSignal): Promise<void> {
     const loops = await Promise.allSettled([this.#list.run(signal), this.#sync(signal)]);
     for (const loop of loops) if (loop.status === "rejected") throw loop.reason;

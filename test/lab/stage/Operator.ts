@@ -41,7 +41,7 @@ export interface PodPlace {
   readonly peerPort: number;
   readonly coreHttpPort: number;
   readonly healthPort: number;
-  /** Starts or stops the pod's Core, unless that is done. */
+  /** Starts or stops the pod's Core, unless it is already in that state. */
   readonly runCore: (isWanted: boolean) => Promise<void>;
 }
 
@@ -73,10 +73,10 @@ function sliceName(service: Service, pod: string): string {
 }
 
 /**
- * Plays the parts of a cluster that turn a StellarNode into a running validator: the operator, which makes a pod but no
- * Service (Stellar-K8s 7397825, reconciler.rs, apply_stellar_node), and the endpoint slice controller. A suspended node
- * has neither pod, Core nor endpoints, and a deleted pod is replaced. With the kind StatefulSet, it makes the first pod
- * of each StatefulSet instead.
+ * Stands in for the parts of a cluster that turn a StellarNode into a running validator: the operator, which makes a
+ * pod but no Service (Stellar-K8s 7397825, reconciler.rs, apply_stellar_node), and the endpoint slice controller. A
+ * suspended node has neither pod, Core nor endpoints, and a deleted pod is replaced. With the kind StatefulSet, it
+ * makes the first pod of each StatefulSet instead.
  */
 export class Operator {
   readonly #api: KubeApi;

@@ -257,7 +257,7 @@ export class Stage<Core extends StageCore = StageCore> {
     return { ip, peerPort: Number(peerPort), coreHttpPort: core.port, healthPort: await freePort(), runCore };
   }
 
-  /** Both `suspend` and the operator call this, in either order. A Core runs when it is made. */
+  /** Both `suspend` and the operator call this, in either order. A new Core is already running. */
   #runCore(pod: string, isWanted: boolean): Promise<void> {
     const last = this.#running.get(pod) ?? { isWanted: true, done: Promise.resolve() };
     if (last.isWanted === isWanted) return last.done;

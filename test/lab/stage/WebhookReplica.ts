@@ -57,7 +57,7 @@ export interface WebhookPlace {
   readonly directory: string;
   /** The chart's name for its objects. */
   readonly fullname?: string;
-  /** The pod that the process stands for; each replica needs its own. */
+  /** The pod that the process represents; each replica needs its own. */
   readonly pod?: string;
   readonly drainDelay?: string;
 }
@@ -77,7 +77,7 @@ export async function prepareWebhook(place: WebhookPlace) {
   const kubeconfig = join(directory, `${pod}.kubeconfig`);
   await writeFile(kubeconfig, kubeconfigText({ url, ca: plane.ca, token }));
   const [port, healthPort] = [await freePort(), await freePort()];
-  const told = {
+  const adapted = {
     ...environment,
     KUBECONFIG: kubeconfig,
     WEBHOOK_ADDRESS: `127.0.0.1:${port}`,
@@ -85,7 +85,7 @@ export async function prepareWebhook(place: WebhookPlace) {
     CERTIFICATE_NAMES: "127.0.0.1",
     DRAIN_DELAY: drainDelay,
   };
-  return { environment: told, fullname, pod, port, probeUrl: `http://127.0.0.1:${healthPort}` };
+  return { environment: adapted, fullname, pod, port, probeUrl: `http://127.0.0.1:${healthPort}` };
 }
 
 /**

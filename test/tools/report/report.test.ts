@@ -4,7 +4,6 @@ import { renderAims } from "../../../tools/report/aims.ts";
 import { renderReportTable } from "../../../tools/report/Table.ts";
 import { tables } from "../../../tools/report/tables.ts";
 import { type PartResult, readResults, resultsPath } from "../../../tools/report/Results.ts";
-import { readSettings } from "../../../tools/bench/settings.ts";
 
 const saved = await readResults(resultsPath);
 
@@ -16,8 +15,9 @@ function measured(what: string, values: Record<string, number[]>): PartResult {
     unit: "s",
     values,
   }));
+  const settings = { validators: 100, restSeconds: 60, fleets: [300] };
   const machine = { node: "v26", platform: "linux", processors: 2, model: "any" };
-  return { began: "", ended: "", version: "1", settings: readSettings({}), machine, figures };
+  return { began: "", ended: "", version: "1", settings, machine, figures };
 }
 
 it("a comparison divides the medians, and gives no ratio to zero", () => {
@@ -38,8 +38,4 @@ it("the saved results have a figure for every aim, and for every row of the page
   for (const [part, result] of Object.entries(saved))
     for (const table of tables[part]?.(result) ?? [])
       assert.equal(renderReportTable(table, result).split("\n").length, table.rows.length + 2, part);
-});
-
-it("a size that is no positive whole number is refused with its option's name", () => {
-  assert.throws(() => readSettings({ fleets: "10,x" }), /--fleets takes whole numbers from 1, not "x"/);
 });

@@ -34,9 +34,9 @@ export async function measureAgentRest(
   try {
     const rest = await measureRest(program, `http://127.0.0.1:${healthPort}/readyz`, restSeconds);
     const wanted = ["core.healthy", ...(role === "leader" ? ["leader.acquired"] : []), "peers.confirmed"];
-    const telling = /^(core.healthy|leader.(acquired|lost)|peers.(confirmed|usurping))$/;
+    const relevant = /^(core.healthy|leader.(acquired|lost)|peers.(confirmed|usurping))$/;
     assert.deepEqual(
-      events.filter((event) => telling.test(event)).toSorted(),
+      events.filter((event) => relevant.test(event)).toSorted(),
       wanted,
       `the ${role} was not at rest: ${events.join()}`,
     );

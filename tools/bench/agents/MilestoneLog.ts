@@ -1,29 +1,29 @@
 import type { LogFields } from "../../../lib/runtime/Log.ts";
 import { RecordedLog } from "../../../test/lab/RecordedLog.ts";
 
-/** What an agent of tools/bench/agents says. */
-export interface AgentWord {
+/** A milestone that an agent of tools/bench/agents reports. */
+export interface Milestone {
   /** Its pod. */
   readonly agent: string;
-  /** It has its first picture, it sees another one, it leads. */
+  /** The agent has its first view, sees a change, or becomes the leader. */
   readonly event: "discovery.synced" | "discovery.changed" | "leader.acquired";
 }
 
-/** An agent's log that tells of its milestones. */
-export class ToldLog extends RecordedLog {
+/** An agent's log that also reports its milestones. */
+export class MilestoneLog extends RecordedLog {
   readonly #agent: string;
-  readonly #tell: (word: AgentWord) => void;
+  readonly #report: (milestone: Milestone) => void;
 
-  constructor(agent: string, tell: (word: AgentWord) => void) {
+  constructor(agent: string, report: (milestone: Milestone) => void) {
     super();
     this.#agent = agent;
-    this.#tell = tell;
+    this.#report = report;
   }
 
   override info(fields: LogFields, message: string): void {
     const { event } = fields;
     if (event === "discovery.synced" || event === "discovery.changed" || event === "leader.acquired")
-      this.#tell({ agent: this.#agent, event });
+      this.#report({ agent: this.#agent, event });
     super.info(fields, message);
   }
 }

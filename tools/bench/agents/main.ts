@@ -1,6 +1,6 @@
 /**
  * Runs several agents in one process, each with its own connection and a Core that does not answer. Prints a line of
- * JSON when an agent gets its first picture, sees a change or becomes leader.
+ * JSON when an agent gets its first view, sees a change or becomes leader.
  *
  *   node tools/bench/agents/main.ts --kubeconfig FILE --pods NAME,NAME
  */
@@ -11,7 +11,7 @@ import { loadKubeConnection } from "../../../lib/kube/loadKubeConnection.ts";
 import { systemClock as clock } from "../../../lib/runtime/Clock.ts";
 import { RunningAgent } from "../../../test/lab/fleet/RunningAgent.ts";
 import { eventually } from "../../../test/lab/eventually.ts";
-import { ToldLog } from "./MilestoneLog.ts";
+import { MilestoneLog } from "./MilestoneLog.ts";
 
 const { values } = parseArgs({
   options: {
@@ -29,8 +29,8 @@ for (const pod of values.pods.split(",")) {
     }),
     identity: `validators/${pod}/uid-of-${pod}`,
     peers: "stellar-system",
-    log: new ToldLog(pod, (word) => console.log(JSON.stringify(word))),
+    log: new MilestoneLog(pod, (milestone) => console.log(JSON.stringify(milestone))),
   });
   // Each start lists all validators: too many at once would miss their deadlines.
-  await eventually(`${pod} has its picture`, 120_000, () => agent.synced());
+  await eventually(`${pod} has its view`, 120_000, () => agent.synced());
 }

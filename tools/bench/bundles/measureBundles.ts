@@ -3,14 +3,14 @@ import { bundleOptions } from "../../scripts/build/bundleProgram.ts";
 import { type BuiltProgram, programs } from "../../scripts/build/programs.ts";
 import type { Figure } from "../../report/Figure.ts";
 
-interface BundleWeight {
+interface BundleSize {
   readonly bytes: number;
   /** The number of modules that contribute code to the bundle. */
   readonly modules: number;
 }
 
 /** Bundles a program as `npm run build` does, into memory. */
-export async function weighBundle(program: BuiltProgram): Promise<BundleWeight> {
+export async function measureBundle(program: BuiltProgram): Promise<BundleSize> {
   const { metafile } = await build({ ...bundleOptions(program, "0.0.0", "dist"), write: false });
   const output = Object.entries(metafile.outputs).find(([path]) => path.endsWith(".js"))?.[1];
   if (!output) throw new Error(`${program.name} has no output`);
@@ -21,7 +21,7 @@ export async function weighBundle(program: BuiltProgram): Promise<BundleWeight> 
 /** Measures each bundle's size and module count. */
 export async function measureBundles(): Promise<readonly Figure[]> {
   const weights = await Promise.all(
-    programs.map(async (program) => ({ of: program.name, ...(await weighBundle(program)) })),
+    programs.map(async (program) => ({ of: program.name, ...(await measureBundle(program)) })),
   );
   const figure = (of: string, what: string, unit: string, value: number): Figure => {
     return { part: "bundles", what, of, unit, values: [value] };

@@ -27,7 +27,7 @@ const ending = new AbortController();
 process.once("SIGTERM", () => ending.abort());
 
 /** One candidate, with its own connection, as in a pod. */
-async function stand(candidate: string): Promise<void> {
+async function runCandidate(candidate: string): Promise<void> {
   const api = new HttpKubeApi({ clock, connection: loadKubeConnection({ clock, kubeconfig }) });
   const elector = new LeaderElector({
     api,
@@ -57,4 +57,4 @@ async function stand(candidate: string): Promise<void> {
 }
 
 const count = Number(values.candidates);
-await Promise.all(Array.from({ length: count }, (_, index) => stand(`${identity}-${index}`)));
+await Promise.all(Array.from({ length: count }, (_, index) => runCandidate(`${identity}-${index}`)));

@@ -15,7 +15,7 @@ import { Program } from "../measure/Program.ts";
 import type { BenchServer } from "../server/openServer.ts";
 
 /** Milliseconds between polls of the fake network. */
-const lookEvery = 2;
+const pollInterval = 2;
 
 /** How many agents start at once: the machine has few CPUs. */
 const starting = 10;
@@ -128,7 +128,7 @@ export class ConnectScene {
           waiting.delete(validator);
           connected.push(timesOf(validator, began, now));
         }
-      await pass(lookEvery);
+      await pass(pollInterval);
     }
     return connected;
   }

@@ -60,7 +60,7 @@ async function publications(scene: AgentsOnServer, { validators, writes }: Delay
 async function oldestCache({ agents }: AgentsOnServer): Promise<number> {
   let oldest = 0;
   for (const end = performance.now() + 65_000; performance.now() < end; await pass(250))
-    oldest = Math.max(oldest, ...agents.map((agent) => agent.pictureAge()));
+    oldest = Math.max(oldest, ...agents.map((agent) => agent.viewAge()));
   return oldest;
 }
 

@@ -1,7 +1,7 @@
 import { setTimeout as pass } from "node:timers/promises";
 import { eventually } from "../../../test/lab/eventually.ts";
 import type { Program } from "../measure/Program.ts";
-import type { Contender, Stand } from "./Contender.ts";
+import type { Contender, Candidacy } from "./Contender.ts";
 
 interface Word {
   readonly leads: boolean;
@@ -15,7 +15,7 @@ class Candidate {
   #ledAt: number | undefined;
   #follows: string | undefined;
 
-  constructor(contender: Contender, stand: Omit<Stand, "candidates">) {
+  constructor(contender: Contender, stand: Omit<Candidacy, "candidates">) {
     this.#identity = stand.identity;
     this.#program = contender.start({ ...stand, candidates: 1 });
     this.#program.onLine((line) => this.#hear(JSON.parse(line) as Word));

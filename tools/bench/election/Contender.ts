@@ -1,7 +1,7 @@
 import { Program } from "../measure/Program.ts";
 
 /** The candidates that one process runs, and their Lease. */
-export interface Stand {
+export interface Candidacy {
   readonly kubeconfig: string;
   /** Name of the Lease. */
   readonly lease: string;
@@ -12,7 +12,7 @@ export interface Stand {
 
 /** An election that is measured. */
 export interface Contender {
-  readonly start: (stand: Stand) => Program;
+  readonly start: (stand: Candidacy) => Program;
 }
 
 /** The product's election, and client-go's, as built at `binary`. */

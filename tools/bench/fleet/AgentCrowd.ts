@@ -1,11 +1,11 @@
 import { eventually } from "../../../test/lab/eventually.ts";
-import type { AgentWord } from "../agents/MilestoneLog.ts";
+import type { Milestone } from "../agents/MilestoneLog.ts";
 import { Program } from "../measure/Program.ts";
 
 const inProcess = 100;
 
-/** Agents that stand for election in a large fleet: each has a process that can be killed. */
-const standing = 7;
+/** Number of candidates in a large fleet. Each has a process that can be killed. */
+const candidateCount = 7;
 
 /** Runs many agents in a few processes and tracks their progress. */
 export class AgentCrowd {
@@ -18,21 +18,21 @@ export class AgentCrowd {
   /** Starts an agent for each pod. The candidates for leader must come first. */
   constructor(kubeconfig: string, pods: readonly string[]) {
     this.#size = pods.length;
-    for (const pod of pods.slice(0, standing)) this.#start(kubeconfig, [pod]);
-    for (let first = standing; first < pods.length; first += inProcess)
+    for (const pod of pods.slice(0, candidateCount)) this.#start(kubeconfig, [pod]);
+    for (let first = candidateCount; first < pods.length; first += inProcess)
       this.#start(kubeconfig, pods.slice(first, first + inProcess));
   }
 
   #start(kubeconfig: string, pods: readonly string[]): void {
     const args = [`--kubeconfig=${kubeconfig}`, `--pods=${pods.join(",")}`];
     const program = new Program(process.execPath, ["tools/bench/agents/main.ts", ...args], {});
-    program.onLine((line) => this.#hear(program, JSON.parse(line) as AgentWord));
+    program.onLine((line) => this.#hear(program, JSON.parse(line) as Milestone));
     this.#programs.add(program);
   }
 
-  /** Resolves once each agent has its picture. */
+  /** Resolves once each agent has its view. */
   async started(): Promise<void> {
-    await eventually("all agents have their picture", 600_000, () => this.#synced.size === this.#size);
+    await eventually("all agents have their view", 600_000, () => this.#synced.size === this.#size);
   }
 
   /** Resets the count of agents that saw a change. */
@@ -66,7 +66,7 @@ export class AgentCrowd {
     await Promise.all(Array.from(this.#programs, (program) => program.stop("SIGKILL")));
   }
 
-  #hear(program: Program, { agent, event }: AgentWord): void {
+  #hear(program: Program, { agent, event }: Milestone): void {
     if (event === "leader.acquired") this.#leader = program;
     if (event === "discovery.synced") this.#synced.add(agent);
     if (event === "discovery.changed") this.#changed.add(agent);

@@ -3,7 +3,7 @@ import { readServerMetrics } from "../../../test/lab/fleet/ServerMetrics.ts";
 import { callServer } from "../../../test/control-plane/callServer.ts";
 import type { BenchServer } from "../server/openServer.ts";
 
-/** What the API server had done up to a moment. */
+/** The API server's counters at one moment. */
 interface Reading {
   /** `performance.now()`. */
   readonly at: number;
@@ -13,7 +13,7 @@ interface Reading {
   readonly listRequests: number;
   /** Sent for Leases, the server's own included. */
   readonly leaseBytes: number;
-  /** Sent for whatever else agents ask for. */
+  /** Bytes sent for all other requests from agents. */
   readonly otherBytes: number;
   /** Milliseconds of its processor time. */
   readonly processor: number;

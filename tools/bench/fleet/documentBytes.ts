@@ -2,7 +2,7 @@ import { renderPeers } from "../../../lib/contract/renderPeers.ts";
 import { makeValidator } from "../../../test/agent/apply/makeValidator.ts";
 
 /** Bytes of the ConfigMap's values for validators with pods and five-character names. */
-export function weighDocument(validators: number): number {
+export function documentBytes(validators: number): number {
   const peers = Array.from({ length: validators }, (_, index) => makeValidator(index + 1));
   return Object.values(renderPeers(peers)).reduce((sum, value) => sum + Buffer.byteLength(value), 0);
 }
@@ -10,10 +10,10 @@ export function weighDocument(validators: number): number {
 /** The most validators whose list fits into `bytes`. */
 export function mostValidators(bytes: number): number {
   let [fits, tooMany] = [0, 1];
-  while (weighDocument(tooMany) <= bytes) [fits, tooMany] = [tooMany, tooMany * 2];
+  while (documentBytes(tooMany) <= bytes) [fits, tooMany] = [tooMany, tooMany * 2];
   while (tooMany - fits > 1) {
     const middle = Math.floor((fits + tooMany) / 2);
-    if (weighDocument(middle) <= bytes) fits = middle;
+    if (documentBytes(middle) <= bytes) fits = middle;
     else tooMany = middle;
   }
   return fits;

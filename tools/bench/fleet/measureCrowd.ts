@@ -41,7 +41,7 @@ export interface CrowdScene {
   readonly agents: number;
 }
 
-/** Until each first watch has ended, and each agent that does not stand reads the Lease only once a minute. */
+/** Until each first watch has ended, and each agent that is not a candidate reads the Lease only once a minute. */
 const settling = 75_000;
 
 /** Milliseconds. An agent that is no candidate reads the Lease once in this time. */

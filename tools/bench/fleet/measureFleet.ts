@@ -7,7 +7,7 @@ import { type CrowdScene, measureCrowd } from "./measureCrowd.ts";
 import { measurePlain } from "./measurePlain.ts";
 import { ServerMeter } from "./ServerMeter.ts";
 import { simulateFleet } from "./simulateFleet.ts";
-import { mostValidators, weighDocument } from "./documentBytes.ts";
+import { mostValidators, documentBytes } from "./documentBytes.ts";
 
 interface FleetSettings {
   /** Fleet sizes. Each validator has an agent. */
@@ -78,7 +78,7 @@ async function simulation(validators: number): Promise<Figure[]> {
       what: `list of ${validators} validators`,
       of,
       unit: "KB",
-      values: [weighDocument(validators) / 1000],
+      values: [documentBytes(validators) / 1000],
     },
   ];
 }

@@ -30,7 +30,7 @@ export async function measurePlain(scene: CrowdScene): Promise<Plain> {
     await pass(period);
     const rest = [times(rates(from, await meter.read(), ownBytes), agents / pods)];
     if (Math.max(...took) > period / 1000)
-      throw new Error(`a look took ${Math.max(...took)} s, longer than its period`);
+      throw new Error(`a poll took ${Math.max(...took)} s, longer than its period`);
     return { pods, rest };
   } finally {
     await program.stop("SIGKILL");

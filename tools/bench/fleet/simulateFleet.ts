@@ -7,11 +7,11 @@ import { openPeersObjects } from "../../../test/lab/memory-api/openNamespace.ts"
 import { eventually } from "../../../test/lab/eventually.ts";
 
 export interface Simulated {
-  /** Until the one agent had its picture. */
+  /** Until the one agent had its view. */
   readonly synced: number;
-  /** From a change of one address until its picture showed it. */
+  /** From a change of one address until its view showed it. */
   readonly changed: number;
-  /** What became of the list: one that is too large is published without the excess. */
+  /** The outcome of publishing. A list that is too large is truncated. */
   readonly outcome: "whole" | "cut";
 }
 
@@ -23,20 +23,20 @@ export async function simulateFleet(validators: number): Promise<Simulated> {
   await fleet.create(validators);
   const began = performance.now();
   const own = Object.assign(api, { close: () => undefined });
-  // One that stands for election.
+  // The agent is a candidate.
   const identity = `validators/${fleet.pods(validators)[0]}/uid`;
   const agent = new RunningAgent({ api: own, identity, peers: "stellar-system" });
   const since = (from: number): number => (performance.now() - from) / 1000;
   const times = (event: EventName): number => agent.log.about(event).length;
   try {
-    await eventually("the agent has its picture", 120_000, () => agent.synced());
+    await eventually("the agent has its view", 120_000, () => agent.synced());
     const synced = since(began);
     await eventually("it has published", 120_000, () => times("peers.published") > 0);
     const before = times("discovery.changed");
     await clock.sleep(2_000, new AbortController().signal);
     const moved = performance.now();
     await fleet.move(1, 1);
-    await eventually("its picture has changed", 120_000, () => times("discovery.changed") > before);
+    await eventually("its view has changed", 120_000, () => times("discovery.changed") > before);
     const outcome = agent.log.about("peers.published").at(-1)?.["peers"] === validators ? "whole" : "cut";
     return { synced, changed: since(moved), outcome };
   } finally {

@@ -34,7 +34,7 @@ async function built(set?: BinarySet): Promise<string> {
 type Part = () => Promise<(settings: Settings) => Promise<readonly Figure[]>>;
 
 function withControlPlane(
-  measure: (settings: Settings, folder: string, tell: typeof say) => Promise<readonly Figure[]>,
+  measure: (settings: Settings, folder: string, report: typeof say) => Promise<readonly Figure[]>,
 ): Part {
   return async () => {
     const folder = await built();

@@ -18,7 +18,7 @@ const { values } = parseArgs({
 const { signal } = new AbortController();
 const count = Number(values.count);
 
-async function look(api: HttpKubeApi): Promise<void> {
+async function readAddresses(api: HttpKubeApi): Promise<void> {
   const nodes = { apiVersion: "stellar.org/v1alpha1", kind: "StellarNode" };
   const slice = { apiVersion: "discovery.k8s.io/v1", kind: "EndpointSlice" };
   const { items } = await api.list<KubeObject>(nodes, { signal });
@@ -38,7 +38,7 @@ async function poll(index: number): Promise<void> {
   for (;;) {
     await clock.sleep(next - performance.now(), signal);
     const began = performance.now();
-    await look(api);
+    await readAddresses(api);
     console.log(JSON.stringify({ poller: index, seconds: (performance.now() - began) / 1000 }));
     next = Math.max(next + period, performance.now());
   }

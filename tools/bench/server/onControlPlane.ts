@@ -5,7 +5,7 @@ import {
   readMinorVersion,
 } from "../../../test/control-plane/useControlPlane.ts";
 
-/** Runs `measure` on a new, empty kube-apiserver, so that it can use the scenes of the tests. */
+/** Runs `measure` on a new, empty kube-apiserver, so that it can use the scenes in test/lab. */
 export async function onControlPlane<T>(
   binaries: string,
   measure: (control: ControlPlane) => Promise<T>,

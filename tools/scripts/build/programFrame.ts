@@ -13,7 +13,7 @@ const nodePackages = Object.keys(manifest.optionalDependencies).join(" ");
 /**
  * Runs the file with the Node in PATH if that is recent enough, otherwise with the one that npm installed. That one is
  * inside this package after a global installation, and beside it after a local one. A file that was copied out of its
- * package looks nowhere: the folders around it are not ours to run programs from.
+ * package searches nowhere, because it can't trust programs in the folders around it.
  */
 const launcher = [
   `recent() { v=$("$1" --version 2>/dev/null) || return; v=\${v#v}; m=\${v#*.}; [ "\${v%%.*}" -gt ${major} ] || { [ "\${v%%.*}" -eq ${major} ] && [ "\${m%%.*}" -ge ${minor} ]; }; }`,

@@ -5,7 +5,7 @@ import { readFile } from "node:fs/promises";
 const kubeConfig =
   /@kubernetes\/client-node\/dist\/(config|gen\/(index|configuration|auth\/auth|http\/isomorphic-fetch))\.js$/;
 
-/** The names by which other code can get from those modules to undici. Every API class uses one of them. */
+/** The names through which other code can reach undici from those modules. Every API class uses one of them. */
 const ways =
   /\b(createDispatcher|applySecurityAuthentication|makeApiClient|createConfiguration|IsomorphicFetchHttpLibrary)\b/;
 

@@ -34,7 +34,7 @@ function compact(rule: Rule): Rule | undefined {
   return entries.length === 0 ? undefined : Object.fromEntries(entries);
 }
 
-/** Of alternatives that set the same thing, the first counts. */
+/** If several alternatives set the same keyword, the first wins. */
 function ruleOf(schema: ValueSchema | boolean | undefined, root: ValueSchema): Rule | undefined {
   if (typeof schema !== "object") return undefined;
   if (schema.$ref) return ruleOf(root.$defs?.[schema.$ref.replace("#/$defs/", "")], root);

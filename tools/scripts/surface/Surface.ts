@@ -1,4 +1,4 @@
-/** What users write scripts, values, queries and filters against: the type of each name, by category. */
+/** The names that users' scripts, values, queries and filters depend on, with their types, by category. */
 export type Surface = Readonly<Record<string, Names>>;
 
 /** Types by name. A type lists its alternatives, as in `absent | string`; it is empty for a name without one. */
