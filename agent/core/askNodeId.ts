@@ -3,34 +3,7 @@ import { once } from "node:events";
 import { type Socket, connect } from "node:net";
 import { systemClock } from "../../lib/runtime/Clock.ts";
 import { OperationalError } from "../../lib/runtime/exitCodes.ts";
-
-/** SEP-0023: the byte before the key, which makes the text begin with S or G. */
-const versions = { seed: 18 << 3, publicKey: 6 << 3 } as const;
-
-const alphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
-
-/** A key of 32 bytes as Stellar writes it (SEP-0023): version, key and checksum in base32, 56 characters. */
-export function encodeStrkey(kind: keyof typeof versions, key: Uint8Array): string {
-  const bytes = [versions[kind], ...key];
-  const checksum = crc16(bytes);
-  return base32([...bytes, checksum & 0xff, checksum >> 8]);
-}
-
-/** CRC-16/XMODEM. */
-function crc16(bytes: readonly number[]): number {
-  let crc = 0;
-  for (const byte of bytes) {
-    crc ^= byte << 8;
-    for (let bit = 0; bit < 8; bit += 1) crc = (crc & 0x8000 ? (crc << 1) ^ 0x1021 : crc << 1) & 0xffff;
-  }
-  return crc;
-}
-
-/** RFC 4648, of a multiple of five bytes. */
-function base32(bytes: readonly number[]): string {
-  const bits = bytes.map((byte) => byte.toString(2).padStart(8, "0")).join("");
-  return (bits.match(/.{5}/g) ?? []).map((five) => alphabet[Number.parseInt(five, 2)]).join("");
-}
+import { encodeStrkey } from "./strkey.ts";
 
 /** MessageType and EnvelopeType, in Stellar-overlay.x and Stellar-ledger-entries.x. */
 const [hello, envelopeTypeAuth] = [13, 3];
@@ -38,10 +11,10 @@ const [hello, envelopeTypeAuth] = [13, 3];
 /** Core's own limit for messages before authentication (MAX_UNAUTH_MESSAGE_SIZE). */
 const longestMessage = 4_096;
 
-/** Seconds since 1970, in a far future. */
+/** Seconds since 1970, in the far future. */
 const expiration = 2 ** 40;
 
-/** Whatever listens at the address is no Core that answers. */
+/** No Core answers at the address. */
 class NoHelloError extends OperationalError {
   override readonly name = "NoHelloError";
 }
@@ -56,7 +29,7 @@ export class OtherNetworkError extends OperationalError {
 }
 
 /** Milliseconds to hold back a HELLO. Core waits 2 s for it (PEER_AUTHENTICATION_TIMEOUT). */
-const hesitation = 250;
+const helloDelay = 250;
 
 function integer(value: number): Buffer {
   const bytes = Buffer.alloc(4);
@@ -122,11 +95,11 @@ async function readMessage(socket: Socket): Promise<Buffer | undefined> {
   throw new NoHelloError("no Core answers there");
 }
 
-/** Sends a HELLO and reads the answer. With `hesitates`, the other side must wait for the HELLO. */
-async function greet(
+/** Sends a HELLO and reads the answer. With `isDelayed`, the other side must wait for the HELLO. */
+async function exchangeHello(
   address: string,
   passphrase: string,
-  { hesitates, signal }: { readonly hesitates: boolean; readonly signal: AbortSignal },
+  { isDelayed, signal }: { readonly isDelayed: boolean; readonly signal: AbortSignal },
 ): Promise<Buffer | undefined> {
   const [host = "", port = ""] = address.split(":");
   const socket = connect({ host, port: Number(port), signal });
@@ -134,8 +107,8 @@ async function greet(
     await once(socket, "connect");
     const answer = readMessage(socket);
     // A real socket needs real time.
-    const pause = async (): Promise<string> => systemClock.sleep(hesitation, signal).then(() => "waited");
-    if (hesitates && (await Promise.race([answer, pause()])) !== "waited")
+    const pause = async (): Promise<string> => systemClock.sleep(helloDelay, signal).then(() => "waited");
+    if (isDelayed && (await Promise.race([answer, pause()])) !== "waited")
       throw new NoHelloError("no Core answers there: the connection ends at once");
     socket.write(writeHello(passphrase));
     return await answer;
@@ -145,14 +118,14 @@ async function greet(
 }
 
 /**
- * Asks the Core that listens for peers at `ip:port` who it is. This works whatever address its own connections come
+ * Asks the Core that listens for peers at `ip:port` for its node id. This works whatever address its own connections come
  * from. The answer is not verified: a host that names another's id only keeps this Core from dialing it.
  *
  * Source: Peer::recvHello in src/overlay/Peer.cpp, v27.1.0: Core answers every HELLO whose certificate is signed for
  * its network with its own, and checks the caller's version only then. A certificate for another network fails
  * PeerAuth::verifyRemoteAuthCert, so Core sends nothing, not even "wrong network passphrase", logs only at debug level,
  * and closes the connection 5 s later (TCPPeer::drop). A Core with too many pending handshakes (TCPPeer::accept) and a
- * proxy without a backend also close without a word, but they don't wait for the HELLO. A second, delayed HELLO tells
+ * proxy without a backend also close silently, but they don't wait for the HELLO. A second, delayed HELLO tells
  * these apart. A Core whose inbound slots are full, or that has PREFERRED_PEERS_ONLY, still answers. The scenario `probe`
  * of `npm run test:core` checks this on a real Core, and that Core logs no warning for it.
  *
@@ -160,8 +133,8 @@ async function greet(
  */
 export async function askNodeId(address: string, passphrase: string, signal: AbortSignal): Promise<string> {
   const answer =
-    (await greet(address, passphrase, { hesitates: false, signal })) ??
-    (await greet(address, passphrase, { hesitates: true, signal }));
+    (await exchangeHello(address, passphrase, { isDelayed: false, signal })) ??
+    (await exchangeHello(address, passphrase, { isDelayed: true, signal }));
   if (!answer) throw new OtherNetworkError();
   const id = readNodeId(answer);
   if (id === undefined) throw new NoHelloError("something else than a Core answers there");

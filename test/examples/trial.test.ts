@@ -3,7 +3,7 @@ import { createPrivateKey, createPublicKey } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import { it } from "node:test";
 import { parseAllDocuments } from "yaml";
-import { encodeStrkey } from "../../agent/core/askNodeId.ts";
+import { encodeStrkey } from "../../agent/core/strkey.ts";
 import { coreConfiguration } from "../lab/real-core/coreConfiguration.ts";
 import { decodeSeed } from "../lab/real-core/decodeSeed.ts";
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
-import { encodeStrkey } from "../../../agent/core/askNodeId.ts";
+import { encodeStrkey } from "../../../agent/core/strkey.ts";
 import { makeCoreIdentity } from "../../lab/real-core/coreConfiguration.ts";
 
 it("keys are written as SEP-0023 has them", () => {

@@ -1,5 +1,5 @@
 import { generateKeyPairSync } from "node:crypto";
-import { encodeStrkey } from "../../../agent/core/askNodeId.ts";
+import { encodeStrkey } from "../../../agent/core/strkey.ts";
 
 export interface CoreIdentity {
   /** Common name, in logs and `/peers`. */
