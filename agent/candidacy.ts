@@ -1,15 +1,15 @@
 import { hash } from "node:crypto";
 import type { Peer } from "../lib/contract/Peer.ts";
 import type { AgentSettings } from "./agentSettings.ts";
-import { isOwnEntry, ownIdentityOf } from "./apply/choose/ownNetwork.ts";
 import { Memo } from "./discover/plan/Memo.ts";
+import { isOwnEntry, ownIdentityOf } from "./ownEntry.ts";
 import type { PeerView } from "./PeerView.ts";
 
 /** Number of candidates in larger fleets: enough that most of them can fail at once. */
-const electorate = 7;
+const maxCandidates = 7;
 
-/** Milliseconds without a look at the API after which an agent leaves the election. */
-const blind = 180_000;
+/** Age of the peer view, in milliseconds, at which an agent leaves the election. */
+const maxViewAge = 180_000;
 
 interface OwnPod {
   readonly namespace: string;
@@ -20,13 +20,13 @@ function hashOf(pod: string): string {
   return hash("sha256", pod);
 }
 
-/** A new picture keeps the objects of unchanged peers, so only the changed ones are hashed again. */
+/** A new view keeps the objects of unchanged peers, so only the changed ones are hashed again. */
 const hashes = new Memo<string>();
 
 /**
  * Whether this agent should be a candidate. In a fleet of up to seven pods, every agent is one, listed or not. In a
  * larger fleet, it is the seven pods whose `NAMESPACE/POD` have the lowest SHA-256, so that agents with the same
- * picture agree. An agent without a picture has nothing to publish and is not a candidate.
+ * view agree. An agent without a view has nothing to publish and is not a candidate.
  *
  * A chosen pod may have no agent. The other agents notice that; see lib/kube/election/Standby.
  */
@@ -42,8 +42,8 @@ export function isPreferredCandidate(own: OwnPod, peers: readonly Peer[] | undef
     const key = `${namespace}/${pod}`;
     pods.add(key);
     if (hashes.get(peer, [], () => hashOf(key)) < ownHash) lower.add(key);
-    // Most agents of a large fleet can tell after a few pods.
-    if (pods.size > electorate && (!isListed || lower.size >= electorate)) return false;
+    // Most agents of a large fleet can stop after a few pods.
+    if (pods.size > maxCandidates && (!isListed || lower.size >= maxCandidates)) return false;
   }
   return true;
 }
@@ -54,19 +54,19 @@ export function isPreferredCandidate(own: OwnPod, peers: readonly Peer[] | undef
  */
 export function mayLead(
   settings: Pick<AgentSettings, "candidate" | "pod" | "corePeerPort">,
-  picture: PeerView | undefined,
+  view: PeerView | undefined,
 ): boolean {
   if (settings.candidate !== "auto") return settings.candidate === "true";
-  if (!picture) return false;
+  if (!view) return false;
   const self = ownIdentityOf(settings);
-  const peers = [...picture.peers, ...(picture.named ?? [])];
+  const peers = [...view.peers, ...(view.named ?? [])];
   return peers.some((peer) => isOwnEntry(peer, self)) || peers.every(({ pod }) => pod === undefined);
 }
 
 /**
- * Whether an agent whose picture last matched the API `age` milliseconds ago may take part in the election. It alone may
- * lack the right, or the way, to read; if only such agents were candidates, they would pass the Lease to each other.
+ * Whether an agent whose view last matched the API `age` milliseconds ago may take part in the election. It may be the
+ * only one without access to the validators. If only such agents were candidates, they would pass the Lease to each other.
  */
 export function isViewRecent(age: number): boolean {
-  return age < blind;
+  return age < maxViewAge;
 }

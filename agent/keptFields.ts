@@ -21,7 +21,7 @@ function keepSliceLabels(value: unknown): unknown {
  */
 export const keptFields: KeptFields = {
   StellarNode: {
-    // Twice what names, a passphrase and an address need: there may be thousands.
+    // Twice the size of the names, a passphrase and an address. A cluster may have thousands of StellarNodes.
     characters: 4 * 1024,
     fields: {
       metadata: { ...keptMetadata, annotations: each(Object.values(annotations)) },
@@ -36,7 +36,7 @@ export const keptFields: KeptFields = {
     },
   },
   EndpointSlice: {
-    // 1,000 endpoints, the maximum of a slice, take 200,000.
+    // 1,000 endpoints, the maximum of a slice, take 200,000 characters.
     characters: 256 * 1024,
     fields: {
       metadata: {

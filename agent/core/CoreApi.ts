@@ -12,8 +12,13 @@ export interface CorePeer {
   readonly authenticated: boolean;
   /** Empty during the handshake: Core then reports only the address. */
   readonly id: string;
-  /** Of an authenticated connection, rounded down. */
+  /** The age of an authenticated connection, rounded down. */
   readonly ageSeconds?: number;
+}
+
+/** True for a connection that takes one of Core's outbound slots. */
+export function isOutbound({ authenticated, direction }: CorePeer): boolean {
+  return authenticated && direction === "outbound";
 }
 
 /** The answer to `/peers`. */

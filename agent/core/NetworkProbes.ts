@@ -31,14 +31,14 @@ interface NetworkProbesOptions {
   readonly clock: Clock;
   readonly random: Random;
   readonly settings: { readonly loopbackPeers: boolean };
-  /** An answer changed. */
+  /** Called when an answer changes. */
   readonly onChange: () => void;
 }
 
 interface Inquiry {
   question: NetworkQuestion;
   answer: NetworkAnswer | undefined;
-  /** Whether the last attempt ended in silence, and how many before it ended alike. */
+  /** Whether the last attempt got no answer, and how many attempts before it had the same result. */
   streak: { readonly isSilent: boolean; readonly count: number } | undefined;
   /** In monotonic milliseconds; infinite during an attempt. */
   nextAt: number;
@@ -48,7 +48,7 @@ interface Inquiry {
 const deadline = 15_000;
 
 /** Milliseconds after which a first attempt counts as slow. A Core on the network answers in one round trip. */
-const patience = 1_000;
+const slowAfter = 1_000;
 
 /** In milliseconds. A silent Core is probably starting; one that answered changes its network only with a restart. */
 const retry = {
@@ -68,7 +68,7 @@ function isConclusive(answer: NetworkAnswer | undefined): boolean {
 
 /**
  * Finds out which network other Cores are on, without involving this agent's Core. A Core answers only a HELLO for its
- * own network, so this can confirm a passphrase but never learn one. No question waits for another's answer.
+ * own network, so this can confirm a passphrase but never discover one. No question waits for another's answer.
  */
 export class NetworkProbes {
   readonly #options: NetworkProbesOptions;
@@ -80,7 +80,7 @@ export class NetworkProbes {
     this.#options = options;
   }
 
-  /** From now on these questions are asked, and no others. Answers to others are forgotten. */
+  /** Sets the questions to ask, and forgets all others. */
   want(questions: ReadonlyMap<string, NetworkQuestion>): void {
     if (questions.size + this.#inquiries.size === 0) return;
     for (const key of this.#inquiries.keys()) if (!questions.has(key)) this.#inquiries.delete(key);
@@ -97,9 +97,9 @@ export class NetworkProbes {
   }
 
   /** Records that a wanted question's Core is known to be on this network. */
-  tell(key: string, passphrase: string): void {
+  confirm(key: string, passphrase: string): void {
     const inquiry = this.#inquiries.get(key);
-    if (inquiry) this.#learn(inquiry, { is: "on", passphrase });
+    if (inquiry) this.#store(inquiry, { is: "on", passphrase });
   }
 
   /** Runs until the signal aborts, then rejects with its reason. */
@@ -130,8 +130,8 @@ export class NetworkProbes {
     const { clock, random } = this.#options;
     const asking = this.#ask(inquiry.question, signal);
     if (!inquiry.answer)
-      await withDeadline(clock, patience, signal, () => asking).catch(() => {
-        if (!signal.aborted) this.#learn(inquiry, { is: "slow" });
+      await withDeadline(clock, slowAfter, signal, () => asking).catch(() => {
+        if (!signal.aborted) this.#store(inquiry, { is: "slow" });
       });
     const answer = await asking;
     if (signal.aborted) return;
@@ -140,7 +140,7 @@ export class NetworkProbes {
     inquiry.streak = { isSilent, count };
     inquiry.nextAt =
       clock.monotonic() + backoffDelay(isSilent ? retry.silent : retry.answered, count, random);
-    this.#learn(inquiry, answer);
+    this.#store(inquiry, answer);
   }
 
   async #ask({ address, passphrases }: NetworkQuestion, signal: AbortSignal): Promise<NetworkAnswer> {
@@ -168,7 +168,7 @@ export class NetworkProbes {
     return `${ip}:${port}`;
   }
 
-  #learn(inquiry: Inquiry, answer: NetworkAnswer): void {
+  #store(inquiry: Inquiry, answer: NetworkAnswer): void {
     if (isConclusive(inquiry.answer) && !isConclusive(answer)) return;
     if (isDeepStrictEqual(inquiry.answer, answer)) return;
     inquiry.answer = answer;

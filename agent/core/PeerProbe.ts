@@ -9,5 +9,5 @@ export interface PeerProbe {
   identify(address: string, passphrase: string, signal: AbortSignal): Promise<string>;
 }
 
-/** Asks the network. */
+/** The probe that uses real DNS and TCP. */
 export const peerProbe: PeerProbe = { resolve: resolveHost, identify: askNodeId };

@@ -3,8 +3,8 @@ import type { CoreResult } from "./CoreApi.ts";
 import { type CoreAnswer, coreFailure, readJson } from "./readAnswer.ts";
 
 /**
- * Core counts here each outbound connection that it refuses after the handshake, for want of a slot or because of
- * PREFERRED_PEERS_ONLY. What the other Core refuses is not counted. Source: PeersList::acceptAuthenticatedPeer in
+ * This meter counts each outbound connection that Core refuses after the handshake, for lack of a slot or because of
+ * PREFERRED_PEERS_ONLY. It leaves out the other Core's refusals. Source: PeersList::acceptAuthenticatedPeer in
  * src/overlay/OverlayManagerImpl.cpp, v27.1.0.
  */
 export const refusedOutboundMeter = "overlay.outbound.cancel";

@@ -2,7 +2,7 @@ import { Histogram, type Registry } from "prom-client";
 import type { PeeringProblems } from "../../lib/contract/status/AgentStatus.ts";
 import type { Quorum } from "../../lib/contract/status/Quorum.ts";
 import { type DropReason, dropReasons, peerSources } from "../../lib/contract/status/statusCodes.ts";
-import type { ApplyGauges, ApplyMetrics } from "../apply/report/ApplyReport.ts";
+import type { ApplyGauges, ApplyMetrics } from "../apply/ApplyMetrics.ts";
 import type { MountedMetrics } from "../files/MountedList.ts";
 import { MetricSet } from "./MetricSet.ts";
 

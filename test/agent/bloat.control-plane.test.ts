@@ -76,8 +76,8 @@ describe("an agent while a tenant creates huge objects", { skip: control.skip },
     });
   }
 
-  /** The number of the honest network's validators in the agent's picture. */
-  async function pictured(): Promise<number> {
+  /** The number of the honest network's validators in the agent's view. */
+  async function countViewed(): Promise<number> {
     try {
       const response = await fetch(`${url}/metrics`, { signal: AbortSignal.timeout(longPatience) });
       const found = /^stellar_peer_agent_picture_peers\{network="testnet"[^}]*\} (\d+)$/m.exec(
@@ -95,7 +95,7 @@ describe("an agent while a tenant creates huge objects", { skip: control.skip },
     await server.fleet.create(fleet, fleet - 1);
     await eventually(`${what}: it sees ${fleet} validators`, longPatience, async () => {
       assert.ok(agent.alive, `${what}: it was ended\n${JSON.stringify(agent.lines.slice(-3))}`);
-      return (await pictured()) === fleet;
+      return (await countViewed()) === fleet;
     });
     const peak = await peakMemory(agent, group);
     console.log(`${what}: at most ${(peak / mebibyte).toFixed(0)} of ${memory / mebibyte} MiB`);
@@ -164,8 +164,8 @@ describe("an agent while a tenant creates huge objects", { skip: control.skip },
       await control.kubectl(["patch", "stellarnode", "full", "-n", tenant, "--type=merge", "-p", body]);
     }
     await sees("and that changes again and again");
-    const told = agent.logged("object.dropped").filter(({ msg }) => msg.includes("/full: "));
-    assert.equal(told.length, 1);
+    const logged = agent.logged("object.dropped").filter(({ msg }) => msg.includes("/full: "));
+    assert.equal(logged.length, 1);
     assert.deepEqual(agent.logged("discovery.failed"), []);
   });
 

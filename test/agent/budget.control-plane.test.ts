@@ -13,7 +13,7 @@ import type { ServerCount } from "../lab/fleet/ServerMetrics.ts";
 // Use a dedicated server, because requests from other tests would count too.
 const control = await useControlPlane(import.meta.url, { auditPolicy: AuditLog.policy });
 
-/** Seven agents stand for election, and three don't. */
+/** Seven agents are candidates, and three are not. */
 const agents = 10;
 const candidates = 7;
 const validators = 1_000;
@@ -78,7 +78,7 @@ describe("the load of agents on the API server", { skip: control.skip }, () => {
       own.set(resource, spent(idle.from, to, resource, performance.now() - idle.at));
     for (const pod of scene.fleet.pods(validators).slice(0, agents))
       await scene.start(undefined, undefined, pod);
-    await eventually("all agents have their picture", longPatience, () =>
+    await eventually("all agents have their view", longPatience, () =>
       scene.agents.every((agent) => agent.synced()),
     );
     await eventually("the list is published", longPatience, () =>
@@ -117,7 +117,7 @@ describe("the load of agents on the API server", { skip: control.skip }, () => {
     return passWindowAtRest(tries - 1);
   }
 
-  it("is two requests and 4 KB in 30 s for each, unchanged, for a thousand validators; a third of those that do not stand for election, and its leader's renewals", async (t) => {
+  it("is two requests and 4 KB in 30 s for each, unchanged, for a thousand validators; a third of those that are not candidates, and its leader's renewals", async (t) => {
     // Wait until the first watches have ended, so that only steady-state watches remain.
     await pass(isLong ? 75_000 : 35_000);
     const { leader, start, linkBytes, began, earlier, from, to } = await passWindowAtRest();
@@ -139,7 +139,7 @@ describe("the load of agents on the API server", { skip: control.skip }, () => {
       count((request) => some.has(request.pod) && (resource ?? request.resource) === request.resource) /
       some.size;
     let bytes = 0;
-    // Only agents that don't stand read the Lease. Only the leader and the link watch the list.
+    // Only agents that are not candidates read the Lease. Only the leader and the link watch the list.
     const leaseReads = (end.get("leases")?.read ?? 0) - (start.get("leases")?.read ?? 0);
     let otherBytes = (leaseReads * share) / waiting.size;
     for (const resource of resources) {
@@ -157,14 +157,14 @@ describe("the load of agents on the API server", { skip: control.skip }, () => {
       `total: ${candidate.toFixed(2)} requests of a candidate, ${other.toFixed(2)} of another, ${leading.toFixed(2)} of the leader`,
     );
     t.diagnostic(`total: ${bytes.toFixed(0)} B by agent`);
-    t.diagnostic(`total: ${otherBytes.toFixed(0)} B to an agent that does not stand`);
+    t.diagnostic(`total: ${otherBytes.toFixed(0)} B to an agent that is not a candidate`);
     t.diagnostic(
       `a linked cluster: ${linked.requests.toFixed(2)} requests and ${(linked.bytes * share).toFixed(0)} B in 30 s`,
     );
     // Two watches each reopen every 30 s plus the time to open, which makes slightly fewer than two requests.
     assert.ok(candidate <= 2.05, `${candidate} requests of a candidate`);
     assert.equal(each(standing, "configmaps") + each(waiting, "configmaps"), 0);
-    // An agent that does not stand has no watch of the Lease and reads it once a minute.
+    // An agent that is not a candidate has no watch of the Lease and reads it once a minute.
     assert.ok(other <= (isLong ? 3 : 3.25), `${other} requests of another`);
     assert.ok(
       leading <= 2.05 + 6 + 1,

@@ -21,14 +21,14 @@ function upTo(count: number): readonly number[] {
   return Array.from({ length: count }, (_, number) => number);
 }
 
-/** The listed pods that stand for election. */
+/** The listed pods that are candidates. */
 function chosen(peers: readonly Peer[]): readonly string[] {
   const pods = new Set(peers.map(({ pod }) => pod ?? ""));
   return [...pods].filter((pod) => isPreferredCandidate({ namespace, pod }, peers)).sort();
 }
 
 describe("isPreferredCandidate", () => {
-  it("excludes agents without a picture", () => {
+  it("excludes agents without a view", () => {
     assert.equal(isPreferredCandidate({ namespace, pod: podOf(0) }, undefined), false);
   });
 
@@ -73,8 +73,8 @@ describe("isPreferredCandidate", () => {
     const shuffled = fc.shuffledSubarray([...peers], { minLength: peers.length });
     fc.assert(
       fc.property(shuffled, (peers) => {
-        const stand = byHash.slice(0, 9).map(({ pod }) => isPreferredCandidate({ namespace, pod }, peers));
-        assert.deepEqual(stand, [true, true, true, true, true, true, true, false, false]);
+        const chosen = byHash.slice(0, 9).map(({ pod }) => isPreferredCandidate({ namespace, pod }, peers));
+        assert.deepEqual(chosen, [true, true, true, true, true, true, true, false, false]);
       }),
       { numRuns: 10 },
     );

@@ -10,7 +10,7 @@ import { AgentsOnServer } from "../lab/fleet/AgentsOnServer.ts";
 import type { RunningAgent } from "../lab/fleet/RunningAgent.ts";
 
 const control = await useControlPlane(import.meta.url, { alone: true });
-/** Few enough that the agent stands for election. */
+/** Few enough that the agent is a candidate. */
 const validators = 7;
 const json = { "content-type": "application/json" };
 

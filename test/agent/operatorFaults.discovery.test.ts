@@ -30,7 +30,7 @@ function validators(count: number): { nodes: unknown[]; slices: unknown[] } {
   };
 }
 
-/** Starts a Discovery that finds `v` in pod `v-0`, and waits for its first picture. */
+/** Starts a Discovery that finds `v` in pod `v-0`, and waits for its first view. */
 async function discover(
   t: TestContext,
 ): Promise<{ api: TroubledApi; clock: VirtualClock; running: RunningDiscovery }> {

@@ -40,7 +40,7 @@ function noop(): void {
   // These tests ignore metrics.
 }
 
-/** Agents that stand for election and publish three validators when they lead. */
+/** Candidates that publish three validators when they lead. */
 class Agents {
   readonly clock = new VirtualClock();
   readonly api = new TroubledApi(this.clock);

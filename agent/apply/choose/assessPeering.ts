@@ -2,37 +2,37 @@ import type { CoreInfo } from "../../../lib/contract/status/AgentStatus.ts";
 import type { AnyPeer } from "../../../lib/contract/Peer.ts";
 import { type WaitingReason, waitingReasons } from "../../../lib/contract/status/statusCodes.ts";
 import type { AgentSettings } from "../../agentSettings.ts";
-import type { CoreResult } from "../../core/CoreApi.ts";
-import type { ChosenPeers } from "./choosePeers.ts";
-import type { Exclusions } from "../identify/UncertainPeers.ts";
+import type { CoreFailure, CorePeers, CoreResult } from "../../core/CoreApi.ts";
+import { isOwnEntry, ownIdentityOf } from "../../ownEntry.ts";
 import { decideHealth, type Health } from "../observe/decideHealth.ts";
-import {
-  byAddress,
-  decideOwnNetwork,
-  isOwnEntry,
-  type Membership,
-  type NetworkPeers,
-  type OwnNetwork,
-  ownIdentityOf,
-  peersOfNetwork,
-} from "./ownNetwork.ts";
+import type { ChosenPeers } from "./choosePeers.ts";
+import { decideOwnNetwork, type OwnNetwork } from "./ownNetwork.ts";
+import { byAddress, type Membership, type NetworkPeers, peersOfNetwork } from "./peersOfNetwork.ts";
 import { planDialing } from "./planDialing.ts";
 
-/** What one check found. */
-export interface PeeringFindings {
+/** Why the plan leaves out a peer of an unknown network, by peerString. */
+export type Exclusions = ReadonlyMap<string, "elsewhere" | "slow" | "silent">;
+
+export function isSameExclusions(a: Exclusions | undefined, b: Exclusions | undefined): boolean {
+  return a?.size === b?.size && [...(a ?? [])].every(([peerString, why]) => b?.get(peerString) === why);
+}
+
+export interface PeeringInput {
   readonly chosen: ChosenPeers | undefined;
   /** The peers of the mounted list, if there is one. */
   readonly mounted: readonly AnyPeer[] | undefined;
   /** Core's answer, and the monotonic time in milliseconds at which it came. */
   readonly info: CoreResult<CoreInfo>;
   readonly answeredAt: number;
+  /** Core's answer to `/peers`, if the agent asked. */
+  readonly peers?: CoreResult<CorePeers> | undefined;
   /** Uncertain peers that have not answered for Core's network. */
   readonly excluded?: Exclusions | undefined;
 }
 
 type PeeringSettings = Pick<AgentSettings, "pod" | "corePeerPort" | "maxDialedPeers" | "loopbackPeers">;
 
-export interface Obstacle {
+interface Obstacle {
   readonly reason: WaitingReason;
   readonly detail: string;
 }
@@ -47,15 +47,17 @@ interface PlanBasis {
   readonly passphrase: string;
 }
 
-/** Whom Core should be connected to. */
-interface Plan extends Omit<NetworkPeers, "others"> {
+/** The peers that Core can have, and those that it should have. */
+interface PeerPlan extends Omit<NetworkPeers, "others"> {
   /** Possible peers of Core, one per address. */
   readonly others: readonly AnyPeer[];
   /** The peers Core should be connected to, in either direction. */
   readonly planned: readonly AnyPeer[];
 }
 
-export interface Peering extends Plan {
+/** The peers planned for Core, and whether the agent may act on it. */
+export interface Peering extends PeerPlan {
+  readonly chosen: ChosenPeers | undefined;
   /** Undefined if nothing is planned. */
   readonly basis?: PlanBasis;
   readonly health: Health;
@@ -68,17 +70,17 @@ export interface Peering extends Plan {
   readonly mounted: string | undefined;
 }
 
-const noPlan: Plan = {
+const noPlan: PeerPlan = {
   others: [],
   entriesAt: new Map(),
   uncertain: new Map(),
   otherNetworks: 0,
-  usurping: [],
+  claimants: [],
   special: [],
   planned: [],
 };
 
-function makePlan({ chosen, excluded }: PlanBasis, membership: Membership, maxDialed: number): Plan {
+function makePlan({ chosen, excluded }: PlanBasis, membership: Membership, maxDialed: number): PeerPlan {
   const { self } = membership;
   const found = peersOfNetwork(chosen, membership);
   const left = new Map([...(excluded ?? [])].filter(([peerString]) => found.uncertain.has(peerString)));
@@ -101,12 +103,8 @@ function reloadable(mounted: readonly AnyPeer[], membership: Membership): string
   return others.flatMap((peer) => (isRead(peer) ? peer.peerString : [])).join();
 }
 
-/**
- * Derives the plan for Core from the chosen peers and Core's own answer. `previous` is the result of the last check:
- * its proof of health goes on, and whatever has the same inputs is reused.
- */
-export function assessPeering(
-  { chosen, excluded, mounted, info, answeredAt }: PeeringFindings,
+function assess(
+  { chosen, excluded, mounted, info, answeredAt }: PeeringInput,
   settings: PeeringSettings,
   previous?: Peering,
 ): Peering {
@@ -116,7 +114,7 @@ export function assessPeering(
   const decision = entries && decideOwnNetwork(entries, self, passphrase);
   const own = decision?.ok ? decision.own : undefined;
   const health = decideHealth(info, own, previous?.health.proof, answeredAt);
-  const state = { health, own, isListed: entries && entries.length > 0 };
+  const state = { chosen, health, own, isListed: entries && entries.length > 0 };
   const without = (obstacle: Obstacle | undefined): Peering => ({
     ...noPlan,
     ...state,
@@ -132,9 +130,27 @@ export function assessPeering(
   const membership = { self, network: own.network, passphrase, loopbackPeers: settings.loopbackPeers };
   const keptFor = (...inputs: readonly (keyof PlanBasis)[]): Peering | undefined =>
     inputs.every((input) => basis[input] === previous?.basis?.[input]) ? previous : undefined;
-  const plan =
-    keptFor("chosen", "excluded", "passphrase") ?? makePlan(basis, membership, settings.maxDialedPeers);
+  const kept = isSameExclusions(excluded, previous?.basis?.excluded)
+    ? keptFor("chosen", "passphrase")
+    : undefined;
+  const plan = kept ?? makePlan(basis, membership, settings.maxDialedPeers);
   const read =
     keptFor("mounted", "network", "passphrase")?.mounted ?? (mounted && reloadable(mounted, membership));
   return { ...plan, ...state, basis, obstacle, mounted: read };
+}
+
+/** Without Core's connections, no step is possible, and the proof of health starts over. */
+function withoutConnections(peering: Peering, { detail }: CoreFailure): Peering {
+  if (peering.obstacle) return peering;
+  const obstacle: Obstacle = { reason: "no-peers-answer", detail: `/peers: ${detail}` };
+  return { ...peering, obstacle, health: { ...peering.health, proof: undefined } };
+}
+
+/**
+ * Derives the planned peers from the chosen ones and Core's own answers. `previous` is the result of the last
+ * reconcile: its proof of health continues, and its plan is reused if the inputs are the same.
+ */
+export function assessPeering(input: PeeringInput, settings: PeeringSettings, previous?: Peering): Peering {
+  const peering = assess(input, settings, previous);
+  return input.peers?.ok === false ? withoutConnections(peering, input.peers) : peering;
 }

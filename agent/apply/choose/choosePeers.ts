@@ -21,18 +21,18 @@ export interface ChosenPeers {
 
 type Found = Pick<ChosenPeers, "peers" | "podAddresses" | "omissions" | "hash" | "since">;
 
-/** The agent's own picture. */
+/** The agent's own peer view. */
 export interface ViewCandidate extends Found {
-  /** When the picture last matched the API, in monotonic milliseconds. */
+  /** When the view last matched the API, in monotonic milliseconds. */
   readonly provenAt: number;
-  /** The picture is recent enough to be used. */
+  /** The view is recent enough to be used. */
   readonly fresh: boolean;
 }
 
 export interface PeerCandidates {
-  readonly picture: ViewCandidate | undefined;
+  readonly view: ViewCandidate | undefined;
   readonly mounted: MountedDocument | undefined;
-  /** The wait for a first picture is over. */
+  /** The wait for a first view is over. */
   readonly waited: boolean;
 }
 
@@ -41,14 +41,14 @@ function listed({ document, receivedAt }: MountedDocument): Found {
 }
 
 /**
- * Chooses the source of peers. A fresh picture always wins. Otherwise, the mounted list is used if it arrived after
- * the picture last matched the API, because its author could still see the API; if not, the last picture is used. A
- * list that the provisioner created (0.0) shows nobody's view of the API, and never replaces a picture. Without any
- * picture, the mounted list is used after a short wait, because a list found at startup may be old or edited. Other
+ * Chooses the source of peers. A fresh view always wins. Otherwise, the mounted list is used if it arrived after
+ * the view last matched the API, because its author could still see the API; if not, the last view is used. A
+ * list that the provisioner created (0.0) reflects no agent's view, and never replaces a view. Without any
+ * view, the mounted list is used after a short wait, because a list found at startup may be old or edited. Other
  * revisions do not matter.
  */
 export function choosePeers(candidates: PeerCandidates): ChosenPeers | undefined {
-  const { picture, mounted, waited } = candidates;
+  const { view, mounted, waited } = candidates;
   const choose = (
     source: PeerSource,
     reason: string,
@@ -57,11 +57,11 @@ export function choosePeers(candidates: PeerCandidates): ChosenPeers | undefined
     const common = { source, reason, peers, hash, since };
     return { ...common, ...(podAddresses && { podAddresses }), ...(omissions && { omissions }) };
   };
-  if (picture?.fresh) return choose("picture", "its answer is up to date", picture);
-  if (!picture && !waited) return undefined;
-  if (mounted && !picture) return choose("file", "the API has not answered this agent yet", listed(mounted));
+  if (view?.fresh) return choose("picture", "its answer is up to date", view);
+  if (!view && !waited) return undefined;
+  if (mounted && !view) return choose("file", "the API has not answered this agent yet", listed(mounted));
   const isPublished = (mounted?.document.revision.epoch ?? 0) > 0;
-  if (mounted && isPublished && picture && mounted.receivedAt > picture.provenAt)
+  if (mounted && isPublished && view && mounted.receivedAt > view.provenAt)
     return choose("file", "it is newer than this agent's last view of the API", listed(mounted));
-  return picture && choose("last-picture", "the API does not answer, and no newer list is mounted", picture);
+  return view && choose("last-picture", "the API does not answer, and no newer list is mounted", view);
 }

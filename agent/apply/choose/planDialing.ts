@@ -1,5 +1,5 @@
 import { type AnyPeer, type Peer, tenantOf } from "../../../lib/contract/Peer.ts";
-import { byAddress } from "./ownNetwork.ts";
+import { byAddress } from "./peersOfNetwork.ts";
 import { hashText, lowestRanked, pairScore } from "./rendezvous.ts";
 
 type Identity = Pick<Peer, "cluster" | "namespace" | "name">;
@@ -47,8 +47,8 @@ function compareKeys({ peer: a }: Candidate, { peer: b }: Candidate): number {
 }
 
 /**
- * Static peers are not on the ring, because they run no agent that dials on. Each cluster has a ring of its own, because
- * each has other names for the others.
+ * Static peers are not on the ring, because they run no agent that dials the next peer. Each cluster has a ring of its own, because
+ * each cluster names the others differently.
  */
 function isOnRing({ peer }: Candidate): boolean {
   return peer.nodeType !== "External" && peer.cluster === undefined;
@@ -63,8 +63,8 @@ function successor(self: number, ownKey: string, candidates: readonly Candidate[
 }
 
 /**
- * The static peers that this validator has to dial: it is the first on the ring after their hashes. All others draw
- * them by chance only, and nobody at all might.
+ * The static peers that this validator has to dial: it is the first on the ring after their hashes. The others draw
+ * them only by chance, so without this rule a static peer might get no dial.
  */
 function assignedStatics(
   self: number,
@@ -118,12 +118,12 @@ function draw({ candidates, count, mostOf, rankOf }: Draw): readonly Candidate[]
  * its own choice from the list alone (at most 12 peers in a network of more than 41):
  *
  * - **The next on a ring.** Validators are ordered by the hash of their names, and each dials the next one. This
- *   forms a circle, so the network is connected as long as nobody fails. Each also dials the next one in its own
+ *   forms a circle, so the network is connected as long as no validator fails. Each also dials the next one in its own
  *   namespace, so that no outsider can separate them.
  * - **Static peers**, each by the first validator on the ring after its hash.
  * - **Rendezvous hashing** for the rest: the peers with the highest scores of the pair (self, other). This is a
  *   random graph with about 2 x 8 connections per validator. Its diameter is near log N / log 16: 4 or 5 for 10,000
- *   validators. If a random tenth fails, the probability that someone loses all neighbors is near N x 0.1^16.
+ *   validators. If a random tenth fails, the probability that a validator loses all neighbors is near N x 0.1^16.
  *   Incoming dials follow a Poisson distribution with mean `maxDialed - 2`. With a mean of 10, more than 40 occur
  *   less than once in 10^12, hence the limit of 12.
  * - **At most half from one foreign namespace or linked cluster**, as long as others are available. A tenant can try

@@ -10,8 +10,19 @@ export interface DialRecord {
   readonly lastAt: number;
   /** End of the backoff, unless Core needs peers. */
   readonly nextAt: number;
-  /** Start of the unbroken series of checks that found the peer connected; undefined if the last check did not. */
+  /** Since when each reconcile has found the peer connected; undefined if the last one did not. */
   readonly connectedSince?: number | undefined;
+}
+
+/** The attempts to connect to a peer. */
+export type Attempts = Pick<DialRecord, "attempts" | "lastAt">;
+
+/** In milliseconds. Core gives up on a silent peer after 5 s (Peer::recurrentTimerExpired, v27.1.0). */
+const dialTimeout = 10_000;
+
+/** True if these attempts should have led to a connection by now. */
+export function haveFailed({ attempts, lastAt }: Attempts, now: number): boolean {
+  return attempts > 1 || now - lastAt >= dialTimeout;
 }
 
 export interface ReloadRecord {
@@ -68,7 +79,7 @@ export class CoreAttempts {
   }
 
   /** All attempts to reach a peer that has these addresses, with the time of the last one. */
-  at(addresses: readonly string[]): Pick<DialRecord, "attempts" | "lastAt"> | undefined {
+  at(addresses: readonly string[]): Attempts | undefined {
     const dials = addresses.map((address) => this.#dials.get(address)).filter((dial) => dial !== undefined);
     if (dials.length === 0) return undefined;
     return {
@@ -77,14 +88,21 @@ export class CoreAttempts {
     };
   }
 
-  /** The address to dial next: the one that was not dialed for longest. */
+  /** The addresses whose dials should have led to a connection by now. */
+  failed(now: number): ReadonlySet<string> {
+    const failed = new Set<string>();
+    for (const [address, dial] of this.#dials) if (haveFailed(dial, now)) failed.add(address);
+    return failed;
+  }
+
+  /** The address to dial next: the least recently dialed one. */
   next(addresses: readonly string[]): string | undefined {
     const lastAt = (address: string): number => this.#dials.get(address)?.lastAt ?? -Infinity;
     return addresses.toSorted((a, b) => lastAt(a) - lastAt(b))[0];
   }
 
-  /** Detects a restart of Core. Returns true if Core restarted. */
-  see(startedOn: string): boolean {
+  /** Records Core's start time. Returns true if Core restarted. */
+  recordStart(startedOn: string): boolean {
     if (startedOn === this.#startedOn) return false;
     const first = this.#startedOn === undefined;
     this.#startedOn = startedOn;

@@ -15,9 +15,9 @@ interface Trial {
   isConnected: boolean;
 }
 
-/** What a check shows of a validator. */
+/** What a reconcile shows of a validator. */
 export interface TrialEvidence {
-  /** Of its authenticated connection, if it has one. */
+  /** The node id of its authenticated connection, if it has one. */
   readonly connectedId: string | undefined;
   /** Where it answers the agent. */
   readonly address: string | undefined;
@@ -94,12 +94,12 @@ export class DropBackoff {
       this.#backOff(drop.validator, "one", `it needed ${most.drops} drops in a short time`, drop.at);
   }
 
-  /** Core did not take the request to drop. */
+  /** Records that Core rejected the request to drop. */
   failed(validator: string, now: number): void {
     this.#fail(validator, "Core does not drop peers", now);
   }
 
-  /** `outboundIds`: of Core's authenticated outbound peers. */
+  /** Updates the trials. `outboundIds` are the node ids of Core's authenticated outbound peers. */
   observe(
     evidenceOf: (validator: string) => TrialEvidence,
     outboundIds: readonly string[],
@@ -108,11 +108,11 @@ export class DropBackoff {
     for (const [validator, { until }] of this.#byValidator)
       if (until <= now) this.#byValidator.delete(validator);
     this.#trials = this.#trials.filter((each) =>
-      this.#goesOn(each, evidenceOf(each.validator), outboundIds.includes(each.droppedId), now),
+      this.#continues(each, evidenceOf(each.validator), outboundIds.includes(each.droppedId), now),
     );
   }
 
-  #goesOn(
+  #continues(
     each: Trial,
     { address, connectedId, refusal }: TrialEvidence,
     hasReturned: boolean,

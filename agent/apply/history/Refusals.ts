@@ -1,4 +1,4 @@
-/** Who ended a dial to a peer that answers, as far as Core's count of its own refusals shows. */
+/** Which side ended a dial to a peer that answers, as far as Core's count of its own refusals shows. */
 export type RefusalCause = "slots-full" | "preferred-only" | "remote";
 
 /** Core's state just before a dial, or after its end. */
@@ -10,7 +10,7 @@ export interface SlotSample {
 }
 
 export interface Refusal {
-  /** Of the last dial. */
+  /** The cause of the last failed dial. */
   readonly cause: RefusalCause;
   /** The last cause that two dials in a row had: Core also counts refusals of its own dials. */
   readonly confirmed: RefusalCause | undefined;
@@ -48,7 +48,7 @@ export class Refusals {
     return this.#dials.has(peerString);
   }
 
-  /** Notes the number of outbound peers, and forgets all peers but these. */
+  /** Records the number of outbound peers, and forgets all peers but these. */
   observe(outbound: number, unconnected: ReadonlySet<string>): void {
     this.#mostOutbound = Math.max(this.#mostOutbound, outbound);
     for (const known of [this.#dials, this.#refusals])
@@ -59,7 +59,7 @@ export class Refusals {
     this.#dials.set(peerString, before);
   }
 
-  /** The dial left no connection. Without a sample, it shows nothing. */
+  /** Records a dial that left no connection. Without a sample, it is not counted. */
   ended(peerString: string, after: SlotSample | undefined, now: number): void {
     const before = this.#dials.get(peerString);
     this.#dials.delete(peerString);

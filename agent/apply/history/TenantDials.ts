@@ -1,16 +1,9 @@
-import type { Peer } from "../../../lib/contract/Peer.ts";
 import type { CorePeer } from "../../core/CoreApi.ts";
-import type { PeerTarget } from "../identify/PeerTargets.ts";
-
-/** An address for Core to dial, and who lists it. */
-export interface DialAddress extends Pick<Peer, "ip" | "port" | "peerString"> {
-  readonly tenants: readonly string[];
-  /** It follows a failed dial to the advertised address, and has no backoff of its own. */
-  readonly isFallback?: boolean;
-}
+import type { PeerTarget } from "../identify/PeerTarget.ts";
+import type { DialAddress } from "../plan/DialAddress.ts";
 
 interface TenantDial {
-  /** Who listed the address then (tenantOf). */
+  /** The tenants that listed the address at the time (tenantOf). */
   readonly tenants: readonly string[];
   /** In monotonic milliseconds. */
   readonly at: number;
@@ -23,9 +16,9 @@ export interface FormerDial extends TenantDial {
 }
 
 /** Milliseconds for which a dial without a connection is remembered: enough for a slow Core to dial all others. */
-const memory = 60_000;
+const retention = 60_000;
 
-/** In milliseconds. A handshake that goes on for longer is another one: Core retries old addresses by itself. */
+/** In milliseconds. A handshake that lasts longer is a new one: Core retries old addresses by itself. */
 const handshake = 10_000;
 
 /** Remembers for which tenant each address was dialed, as long as Core is connected to it. */
@@ -33,7 +26,7 @@ export class TenantDials {
   readonly #dials = new Map<string, TenantDial>();
   #former: readonly FormerDial[] = [];
 
-  /** As of the last `see`. */
+  /** As of the last `update`. */
   get former(): readonly FormerDial[] {
     return this.#former;
   }
@@ -43,7 +36,7 @@ export class TenantDials {
   }
 
   /** Compares the dials with the planned peers and Core's connections. */
-  see(planned: readonly PeerTarget[], connections: readonly CorePeer[], now: number): void {
+  update(planned: readonly PeerTarget[], connections: readonly CorePeer[], now: number): void {
     const present = new Set(
       planned.flatMap(({ addresses, connection }) => [...addresses, connection?.address ?? ""]),
     );
@@ -54,7 +47,7 @@ export class TenantDials {
     const connected = new Set(outbound.map(({ address }) => address));
     const former = [...this.#dials].filter(([address]) => !present.has(address));
     for (const [address, { at }] of former)
-      if (!connected.has(address) && now - at >= memory) this.#dials.delete(address);
+      if (!connected.has(address) && now - at >= retention) this.#dials.delete(address);
     this.#former = former.map(([address, dial]) => ({ ...dial, isConnected: connected.has(address) }));
   }
 }

@@ -15,7 +15,7 @@ export interface Answer<T> {
 
 interface Entry<T> {
   readonly answer: Answer<T>;
-  /** Consecutive ones. */
+  /** Consecutive failures. */
   readonly failures: number;
   /** In monotonic milliseconds. */
   readonly nextAt: number;
@@ -32,7 +32,7 @@ interface LookupsOptions<T> {
   readonly retry: BackoffPolicy;
   /** Milliseconds for one attempt; 5 s by default. */
   readonly deadline?: number;
-  /** An answer changed. */
+  /** Called when an answer changes. */
   readonly onChange: () => void;
 }
 
@@ -41,7 +41,7 @@ const idle = 3_600_000;
 
 const unknown = { answer: {}, failures: 0, nextAt: -Infinity };
 
-/** Looks up a changing set of keys, again and again. No key waits for another. */
+/** Looks up a changing set of keys, and refreshes the results. No key waits for another. */
 export class Lookups<T> {
   readonly #options: LookupsOptions<T>;
   readonly #entries = new Map<string, Entry<T>>();
@@ -53,7 +53,7 @@ export class Lookups<T> {
     this.#options = options;
   }
 
-  /** From now on these keys are looked up, and no others. What is known of others is forgotten. */
+  /** Sets the keys to look up, and forgets all others. */
   want(keys: Iterable<string>): void {
     const wanted = new Set(keys);
     for (const key of this.#entries.keys()) if (!wanted.has(key)) this.#entries.delete(key);
@@ -110,16 +110,16 @@ export class Lookups<T> {
     try {
       const value = await withDeadline(clock, deadline, signal, (inner) => lookUp(key, inner));
       const now = clock.monotonic();
-      this.#learn(key, { answer: { value }, failures: 0, nextAt: now + refresh, since: since ?? now });
+      this.#store(key, { answer: { value }, failures: 0, nextAt: now + refresh, since: since ?? now });
     } catch (error) {
       signal.throwIfAborted();
       const failure = error instanceof Error ? error.message : String(error);
       const nextAt = clock.monotonic() + backoffDelay(retry, failures, random);
-      this.#learn(key, { answer: { ...answer, failure }, failures: failures + 1, nextAt });
+      this.#store(key, { answer: { ...answer, failure }, failures: failures + 1, nextAt });
     }
   }
 
-  #learn(key: string, entry: Entry<T>): void {
+  #store(key: string, entry: Entry<T>): void {
     const before = this.#entries.get(key);
     if (!before) return;
     this.#entries.set(key, entry);

@@ -6,31 +6,7 @@ import type { AgentSettings } from "../../agentSettings.ts";
 import type { CorePeer } from "../../core/CoreApi.ts";
 import type { PeerProbe } from "../../core/PeerProbe.ts";
 import { Lookups } from "./Lookups.ts";
-
-/** A possible peer of Core, and its connection. */
-export interface PeerTarget {
-  readonly peer: AnyPeer;
-  /** Who lists its address (tenantOf). */
-  readonly tenants: readonly string[];
-  readonly planned: boolean;
-  /** It will be planned if its Core turns out to be on this network. */
-  readonly isAwaited?: boolean;
-  /** Where Core can dial it, as `ip:port`, best first. One connection is enough. */
-  readonly addresses: readonly string[];
-  /** The second address is its pod's, to be dialed only if the advertised one fails. */
-  readonly hasFallback?: boolean;
-  readonly connection: CorePeer | undefined;
-  /** The first of its addresses at which a Core answers the agent, the node id that it claims, and since when. */
-  readonly answer?: { readonly address: string; readonly id: string; readonly since: number } | undefined;
-  /** Of the Core at its pod's own address, if known. An advertised address may lead to another pod. */
-  readonly nodeId?: string | undefined;
-  /** Its address leads to this very Core. */
-  readonly isSelf: boolean;
-  /** A Core answers the agent at its address. */
-  readonly answers: boolean;
-  /** Why its name does not resolve, or nobody answers at its address. */
-  readonly problem: string | undefined;
-}
+import type { PeerTarget } from "./PeerTarget.ts";
 
 interface PeerTargetsOptions {
   readonly probe: PeerProbe;
@@ -46,15 +22,15 @@ interface TargetQuery {
   readonly others: readonly AnyPeer[];
   /** The entries for each of them, by peerString. */
   readonly entriesAt: ReadonlyMap<string, readonly AnyPeer[]>;
-  /** Their peerStrings. */
+  /** The peerStrings of the planned peers. */
   readonly planned: ReadonlySet<string>;
   /** The pods' own addresses by peerString, where others are advertised. */
   readonly podAddresses: ReadonlyMap<string, string>;
   readonly connections: readonly CorePeer[];
-  /** Core's own. */
+  /** Core's own passphrase. */
   readonly passphrase: string;
-  /** True if Core was asked to connect to this address, to no avail. */
-  readonly isUnreached: (address: string) => boolean;
+  /** The addresses that Core failed to connect to. */
+  readonly unreached: ReadonlySet<string>;
 }
 
 /** Names are resolved every minute. In milliseconds. */
@@ -63,7 +39,7 @@ const names = { refresh: 60_000, retry: { initial: 1_000, maximum: 60_000 } };
 /** A Core keeps its node id unless it is replaced. In milliseconds. */
 const ids = { refresh: 600_000, retry: { initial: 5_000, maximum: 600_000 } };
 
-/** The key under which a peer's node id is looked up: an address that gets another owner is asked again. */
+/** The key under which a peer's node id is looked up: an address with a new owner is looked up again. */
 function idKey({ name, namespace }: AnyPeer, address: string): string {
   return `${namespace}/${name} ${address}`;
 }
@@ -104,7 +80,7 @@ export class PeerTargets {
   readonly #options: PeerTargetsOptions;
   readonly #names: Lookups<readonly string[]>;
   readonly #ids: Lookups<string>;
-  /** Core's own: as others see it, and as its agent reaches it. */
+  /** Core's own peer address: as others see it, and as its agent reaches it. */
   readonly #own: { readonly address: string; readonly peerPort: string };
   #passphrase = "";
 
@@ -132,7 +108,7 @@ export class PeerTargets {
     await Promise.all([this.#names.run(signal), this.#ids.run(signal)]);
   }
 
-  /** Core's own node id. It is only asked for while a planned peer is unreached. */
+  /** Core's own node id. The agent asks for it only while a planned peer is unreached. */
   get nodeId(): string | undefined {
     return this.#ids.get(this.#own.peerPort).value;
   }
@@ -150,7 +126,7 @@ export class PeerTargets {
       isNamed(peer);
     const targets = others.filter(isInvolved).map((peer): PeerTarget => {
       const addresses = this.#addressesOf(peer, podAddresses);
-      // Usually every peer is found by its address, and nobody is asked.
+      // Usually every peer is found by its address, and no node id is looked up.
       const answers = this.#ids.isEmpty
         ? []
         : addresses.map((address) => this.#ids.get(idKey(peer, address)));
@@ -171,20 +147,20 @@ export class PeerTargets {
             : { address, id, since: this.#ids.since(idKey(peer, address)) },
         connection: pick(addresses, byAddress) ?? pick(ids, byId),
         nodeId: byAddress.get(direct)?.id || answers[addresses.indexOf(direct)]?.value,
-        isSelf: this.#leadsHere(peer, addresses, ids),
+        isSelf: this.#isSelf(peer, addresses, ids),
         answers: ids.length > 0 && problem === undefined,
         problem,
       };
     });
-    this.#follow(targets, byAddress, query.isUnreached);
+    this.#requestLookups(targets, byAddress, query.unreached);
     return targets;
   }
 
   /** Looks up what the plan needs, and no more: others can put any number of names into the list. */
-  #follow(
+  #requestLookups(
     targets: readonly PeerTarget[],
     byAddress: ReadonlyMap<string, CorePeer>,
-    isUnreached: (address: string) => boolean,
+    unreached: ReadonlySet<string>,
   ): void {
     const planned = targets.filter((target) => target.planned);
     this.#names.want(
@@ -203,7 +179,7 @@ export class PeerTargets {
         // A fallback is not dialed before it answers.
         .filter(
           (address) =>
-            (hasFallback ? addresses : [address]).some(isUnreached) ||
+            (hasFallback ? addresses : [address]).some((each) => unreached.has(each)) ||
             this.#ids.get(idKey(peer, address)).value !== undefined,
         )
         .map((address) => idKey(peer, address)),
@@ -228,7 +204,7 @@ export class PeerTargets {
     return (this.#names.get(host).value ?? []).map((ip) => `${ip}:${port}`);
   }
 
-  #leadsHere(peer: AnyPeer, addresses: readonly string[], ids: readonly string[]): boolean {
+  #isSelf(peer: AnyPeer, addresses: readonly string[], ids: readonly string[]): boolean {
     if (this.nodeId !== undefined && ids.includes(this.nodeId)) return true;
     return isNamed(peer) && addresses.length === 0 && this.#resolved(peer).length > 0;
   }

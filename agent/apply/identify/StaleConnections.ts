@@ -5,7 +5,7 @@ import type { AgentSettings } from "../../agentSettings.ts";
 import type { CorePeer } from "../../core/CoreApi.ts";
 import type { PeerProbe } from "../../core/PeerProbe.ts";
 import { Lookups } from "./Lookups.ts";
-import type { PeerTarget } from "./PeerTargets.ts";
+import { type PeerTarget, validatorKey } from "./PeerTarget.ts";
 
 /** A connection of Core with a pod that its validator has left. */
 export interface StaleConnection {
@@ -21,12 +21,27 @@ export interface StaleConnection {
   readonly verdict: "dead" | "duplicate" | "unproven";
 }
 
-/** Whom a connection was made with. */
+/** The stale connection with the former pod of the validator that now has this peerString. */
+export function staleConnectionOf(
+  peerString: string,
+  stale: readonly StaleConnection[],
+): StaleConnection | undefined {
+  return stale.find(({ successor }) => successor?.peerString === peerString);
+}
+
+/** True if a stale connection has this peer's node id. Core refuses a second connection with the same id. */
+export function isBlocked({ peerString }: AnyPeer, stale: readonly StaleConnection[]): boolean {
+  return stale.some(
+    ({ successor, verdict }) => verdict !== "unproven" && successor?.peerString === peerString,
+  );
+}
+
+/** The peer that a connection was made with. */
 interface Origin {
   readonly peer: AnyPeer;
   /** The peerString, if the pod's own address is unknown. */
   readonly podAddress: string;
-  /** Of the connection. */
+  /** The connection's address. */
   readonly address: string;
   /** When the connection was first seen, and when the validator was first seen to have left, in monotonic milliseconds. */
   readonly seenAt: number;
@@ -42,7 +57,7 @@ interface StaleOptions {
   readonly onChange: () => void;
 }
 
-export interface Listing {
+interface Listing {
   /** Possible peers of Core, and the entries for each by peerString. */
   readonly others: readonly AnyPeer[];
   readonly entriesAt: ReadonlyMap<string, readonly AnyPeer[]>;
@@ -58,11 +73,6 @@ const survival = 300_000;
 
 /** Seconds by which Core's age of a connection may lag: it is rounded down, and read a moment earlier. */
 const ageTolerance = 3;
-
-/** Names a validator, whichever address it has. */
-export function validatorKey({ cluster, name, namespace }: AnyPeer): string {
-  return `${cluster === undefined ? "" : `${cluster}/`}${namespace}/${name}`;
-}
 
 function podAddressOf({ peerString }: AnyPeer, { podAddresses }: Pick<Listing, "podAddresses">): string {
   return podAddresses.get(peerString) ?? peerString;
@@ -89,7 +99,7 @@ export class StaleConnections {
   /** By node id. */
   readonly #origins = new Map<string, Origin>();
   readonly #ids: Lookups<string>;
-  /** Planned validators of the agent's namespace without a connection, as of the last check. */
+  /** Planned validators of the agent's namespace without a connection, as of the last reconcile. */
   #unconnected: readonly AnyPeer[] = [];
   #passphrase = "";
 
@@ -108,13 +118,13 @@ export class StaleConnections {
     return this.#ids.run(signal);
   }
 
-  /** While Core's connections are unknown, none is stale and nobody is asked. */
+  /** While Core's connections are unknown, none is stale and no lookup runs. */
   pause(): readonly StaleConnection[] {
     this.#ids.want([]);
     return [];
   }
 
-  /** The stale ones among these connections. Starts to ask their old and new addresses who answers there. */
+  /** Returns the stale connections, and starts to look up the node ids at their old and new addresses. */
   find(connections: readonly CorePeer[], listing: Listing, passphrase: string): readonly StaleConnection[] {
     const now = this.#options.clock.monotonic();
     this.#passphrase = passphrase;
@@ -138,8 +148,8 @@ export class StaleConnections {
   }
 
   /**
-   * Notes whom Core's connections are with. Anyone can advertise any address and claim any node id, so outside the
-   * agent's namespace only a connection at the pod's own address counts: that address can be asked if it is alive.
+   * Records the peer behind each connection. Anyone can advertise any address and claim any node id, so outside the
+   * agent's namespace only a connection at the pod's own address counts: the agent can probe that address later.
    */
   remember(targets: readonly PeerTarget[], listing: Pick<Listing, "podAddresses">): void {
     const { clock, settings } = this.#options;

@@ -1,10 +1,14 @@
 import type { AnyPeer } from "../../../lib/contract/Peer.ts";
 import type { CorePeer } from "../../core/CoreApi.ts";
 import type { NetworkProbes, NetworkQuestion } from "../../core/NetworkProbes.ts";
-import type { PeerTarget } from "./PeerTargets.ts";
+import type { Exclusions } from "../choose/assessPeering.ts";
+import type { PeerTarget } from "./PeerTarget.ts";
 
-/** Why an uncertain peer is left out of the plan, by peerString. */
-export type Exclusions = ReadonlyMap<string, "elsewhere" | "slow" | "silent">;
+/** A peer whose Core has never answered, and why. */
+export interface SilentPeer {
+  readonly peer: AnyPeer;
+  readonly detail: string;
+}
 
 interface UncertainQuery {
   /** The entries that don't say whether they are on Core's network, by peerString. */
@@ -13,65 +17,53 @@ interface UncertainQuery {
   /** The pods' own addresses by peerString, where others are advertised. */
   readonly podAddresses: ReadonlyMap<string, string>;
   readonly connections: readonly CorePeer[];
-  /** Core's own. */
+  /** Core's own passphrase. */
   readonly passphrase: string;
-  /** True if Core was asked to connect to this address, to no avail. */
-  readonly isUnreached: (address: string) => boolean;
+  /** The addresses that Core failed to connect to. */
+  readonly unreached: ReadonlySet<string>;
 }
 
 interface Asked {
   readonly peer: AnyPeer;
-  /** An address that gets another owner, or a Core with another passphrase, needs a new answer. */
+  /** An address with a new owner, or a Core with another passphrase, needs a new answer. */
   readonly key: string;
 }
 
 /**
  * Decides which of the uncertain peers are on Core's network. The plan treats all of them as members at first. Only
  * those that it picks are asked, so an agent asks about as many peers as it dials. A peer is dialed once its Core has
- * answered for this network. Any other leaves the plan, which then picks the next one, and is asked again later.
+ * answered for this network. Any other peer leaves the plan, which picks the next one, and is asked again later.
  */
 export class UncertainPeers {
   readonly #probes: NetworkProbes;
   #asked: ReadonlyMap<string, Asked> = new Map();
-  #excluded: Exclusions = new Map();
 
   constructor(probes: NetworkProbes) {
     this.#probes = probes;
   }
 
-  /** Returns the same map while nothing changes, because plans depend on it. */
+  /** The peers that have not answered for Core's network. */
   excluded(): Exclusions {
     const excluded = new Map<string, "elsewhere" | "slow" | "silent">();
     for (const [peerString, { key }] of this.#asked) {
       const answer = this.#probes.get(key);
       if (answer && answer.is !== "on") excluded.set(peerString, answer.is);
     }
-    const before = this.#excluded;
-    const isSame =
-      excluded.size === before.size && [...excluded].every(([at, why]) => before.get(at) === why);
-    if (!isSame) this.#excluded = excluded;
-    return this.#excluded;
+    return excluded;
   }
 
-  /** The peers whose Cores have never answered, and why. */
-  silent(): readonly { readonly peer: AnyPeer; readonly detail: string }[] {
+  silent(): readonly SilentPeer[] {
     return [...this.#asked.values()].flatMap(({ key, peer }) => {
       const answer = this.#probes.get(key);
       return answer?.is === "silent" ? [{ peer, detail: answer.detail }] : [];
     });
   }
 
-  /** True while a planned peer has yet to answer, or no peer is planned and a slow one may still turn out to be one. */
-  isAsking(targets: readonly PeerTarget[]): boolean {
-    if (targets.some(({ isAwaited = false }) => isAwaited)) return true;
-    return !targets.some(({ planned }) => planned) && [...this.#excluded.values()].includes("slow");
-  }
-
-  /** Asks what the plan needs to know. Returns the targets, of which only proven members stay planned. */
+  /** Starts the probes that the plan needs. Returns the targets with only the proven members planned. */
   admit(query: UncertainQuery): readonly PeerTarget[] {
     const { targets, uncertain } = query;
     if (uncertain.size + this.#asked.size === 0) return targets;
-    this.#follow(query);
+    this.#requestProbes(query);
     return targets.map((target) => {
       const asked = this.#asked.get(target.peer.peerString);
       const isOpen = target.planned && asked !== undefined && this.#probes.get(asked.key)?.is !== "on";
@@ -79,7 +71,14 @@ export class UncertainPeers {
     });
   }
 
-  #follow({ connections, targets, isUnreached, passphrase, podAddresses, uncertain }: UncertainQuery): void {
+  #requestProbes({
+    connections,
+    targets,
+    unreached,
+    passphrase,
+    podAddresses,
+    uncertain,
+  }: UncertainQuery): void {
     const planned = new Map(
       targets.filter((each) => each.planned).map((each) => [each.peer.peerString, each]),
     );
@@ -98,7 +97,7 @@ export class UncertainPeers {
       // Core completes a handshake only within its network.
       const isProven = connected.has(address) || target?.connection?.authenticated === true;
       const isMember = this.#probes.get(key)?.is === "on";
-      const needsRecheck = target?.addresses.some(isUnreached) === true;
+      const needsRecheck = target?.addresses.some((each) => unreached.has(each)) === true;
       asked.set(peerString, { peer, key });
       questions.set(key, {
         address,
@@ -109,6 +108,6 @@ export class UncertainPeers {
     }
     this.#asked = asked;
     this.#probes.want(questions);
-    for (const key of proven) this.#probes.tell(key, passphrase);
+    for (const key of proven) this.#probes.confirm(key, passphrase);
   }
 }

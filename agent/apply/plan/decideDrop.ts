@@ -1,5 +1,6 @@
 import type { DropsStatus } from "../../../lib/contract/status/AgentStatus.ts";
 import type { DropReason, NoDropReason } from "../../../lib/contract/status/statusCodes.ts";
+import type { AgentSettings } from "../../agentSettings.ts";
 
 /** One of Core's authenticated outbound connections. */
 export interface OutboundPeer {
@@ -22,9 +23,9 @@ interface DeadConnection {
 /** Core refuses a planned peer that answers on its network, because its outbound slots are full. */
 interface FullSlots {
   readonly cause: "slots-full";
-  /** Of the refused peer. */
+  /** The refused peer's node id. */
   readonly id: string;
-  /** Core's own, if known. */
+  /** Core's own node id, if known. */
   readonly ownId: string | undefined;
   readonly isOwnNamespace: boolean;
   /** Undefined if it can't be read. */
@@ -54,6 +55,14 @@ const headStart = 4_000;
 
 /** Milliseconds for which a refusal counts as evidence. */
 export const evidenceLifetime = 15_000;
+
+/** The effective DROP_PEERS. With RELOAD `off`, the agent changes nothing in Core. */
+export function dropSettingOf({
+  dropPeers,
+  reload,
+}: Pick<AgentSettings, "dropPeers" | "reload">): DropsStatus["setting"] {
+  return reload === "off" ? "never" : dropPeers;
+}
 
 /** The youngest connection goes first: Core dials preferred peers before others, and an old one has proven itself. */
 function youngestFirst(a: OutboundPeer, b: OutboundPeer): number {

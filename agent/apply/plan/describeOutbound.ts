@@ -1,11 +1,7 @@
-import type { CorePeer } from "../../core/CoreApi.ts";
+import { type CorePeer, isOutbound } from "../../core/CoreApi.ts";
 import type { ChosenPeers } from "../choose/choosePeers.ts";
-import type { PeerTarget } from "../identify/PeerTargets.ts";
+import type { PeerTarget } from "../identify/PeerTarget.ts";
 import type { OutboundPeer } from "./decideDrop.ts";
-
-export function isOutbound({ authenticated, direction }: CorePeer): boolean {
-  return authenticated && direction === "outbound";
-}
 
 /**
  * Core shows a peer under the port that it announces, not the one that was dialed (Peer::recvHello in

@@ -1,14 +1,14 @@
 import type { FormerDial } from "../history/TenantDials.ts";
-import type { PeerTarget } from "../identify/PeerTargets.ts";
+import { isWanted, type PeerTarget } from "../identify/PeerTarget.ts";
 
 /**
- * The targets, of which only those stay planned that Core needs. Others of the list may have taken its outbound slots,
+ * Unplans the targets that Core does not need. Other listed peers may have taken its outbound slots,
  * as after a rolling restart: Core then refuses the rest of the plan after each handshake
  * (PeersList::acceptAuthenticatedPeer in src/overlay/OverlayManagerImpl.cpp, v27.1.0). That does no harm if Core is
- * healthy and dials as many of the list as planned. A peer that does not answer stays planned, so that it is reported.
+ * healthy and has as many outbound connections to listed peers as planned. A peer that does not answer stays planned, so that it is reported.
  */
 export function omitUnneeded(targets: readonly PeerTarget[]): readonly PeerTarget[] {
-  const planned = targets.filter((target) => target.planned && !target.isSelf);
+  const planned = targets.filter(isWanted);
   const dialed = targets.filter(
     ({ connection }) => connection?.authenticated === true && connection.direction === "outbound",
   );
@@ -21,12 +21,12 @@ export function omitUnneeded(targets: readonly PeerTarget[]): readonly PeerTarge
 interface SlotLimits {
   /** Number of Core's outbound slots that the plan does not need. */
   readonly spare: number;
-  /** The agent's own. */
+  /** The agent's own namespace. */
   readonly namespace: string;
 }
 
 /**
- * The targets, without plans for tenants that already have all the slots that the plan gives them. Core keeps its
+ * Unplans the targets of tenants that already have all the slots that the plan gives them. Core keeps its
  * connections with addresses that a tenant has left, so a tenant that keeps changing them would take every slot. The
  * agent's own namespace has no limit, as in planDialing.
  *

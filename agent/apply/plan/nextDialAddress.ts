@@ -1,7 +1,7 @@
-import type { PeerTarget } from "../identify/PeerTargets.ts";
+import type { PeerTarget } from "../identify/PeerTarget.ts";
 import type { CoreAttempts } from "../history/CoreAttempts.ts";
 import type { StaleConnection } from "../identify/StaleConnections.ts";
-import type { DialAddress } from "../history/TenantDials.ts";
+import type { DialAddress } from "./DialAddress.ts";
 
 export function dialAddressOf(address: string, { tenants }: Pick<PeerTarget, "tenants">): DialAddress {
   const [ip = "", port = ""] = address.split(":");

@@ -1,63 +1,29 @@
-import type { PeeringProblems, PeerStatus } from "../../../lib/contract/status/AgentStatus.ts";
-import type { Quorum } from "../../../lib/contract/status/Quorum.ts";
-import {
-  type DropReason,
-  type PeerSource,
-  peerSourceNames,
-  type RefusalReason,
-} from "../../../lib/contract/status/statusCodes.ts";
+import type { PeerStatus } from "../../../lib/contract/status/AgentStatus.ts";
+import { peerSourceNames } from "../../../lib/contract/status/statusCodes.ts";
+import { ChangeFilter } from "../../../lib/runtime/ChangeFilter.ts";
 import type { Log } from "../../../lib/runtime/Log.ts";
 import type { PodEvents } from "../../PodEvents.ts";
+import type { ApplyMetrics } from "../ApplyMetrics.ts";
 import type { Peering } from "../choose/assessPeering.ts";
 import type { ChosenPeers } from "../choose/choosePeers.ts";
+import type { BackoffNotice } from "../history/DropBackoff.ts";
+import type { CoreObservation } from "../observe/observeCore.ts";
+import type { Plan } from "../plan/planStep.ts";
+import { describeGauges } from "./describeGauges.ts";
+import type { Outcome } from "./describeOutcome.ts";
+import { describeRefusal } from "./describeRefusal.ts";
+import { ProblemLog } from "./ProblemLog.ts";
 
-/** The result of one check, for gauges. */
-export interface ApplyGauges {
-  /** Core is healthy, or lacks nothing but peers and there are none. */
-  readonly healthy: boolean;
-  /** The source of the peers in use. */
-  readonly source: PeerSource | undefined;
-  /** Number of planned peers, and how many of them are connected. */
-  readonly planned: number;
-  readonly connected: number;
-  /** One for each peer that answers and is refused. */
-  readonly refusals?: readonly RefusalReason[];
-  /** Unreadable entries in Core's /peers. */
-  readonly unread: number;
-  /** Milliseconds for which the mounted list has differed from a fresh picture. */
-  readonly differs: number;
-  /** Absent if Core reports none or is not healthy: it then repeats old figures. */
-  readonly quorum?: Quorum | undefined;
-  readonly problems?: PeeringProblems;
-}
-
-/** Metrics of the apply loop. */
-export interface ApplyMetrics {
-  /** Core was asked for a config-reload. */
-  reloaded(result: "accepted" | "unsupported" | "failed"): void;
-  /** Core was asked to connect to one peer. */
-  dialed(result: "asked" | "failed"): void;
-  /** Core dropped a connection at the agent's request. */
-  dropped(reason: DropReason): void;
-  /** Milliseconds from a change of peers until Core was fully connected. */
-  confirmed(milliseconds: number): void;
-  reconciled(gauges: ApplyGauges): void;
-}
-
-interface Look {
-  readonly chosen: ChosenPeers | undefined;
-  readonly peering: Peering;
-  /** Undefined if Core's connections are unknown. */
-  readonly peers: readonly PeerStatus[] | undefined;
-  readonly problems: PeeringProblems;
-  /** The plan still depends on the answers of other Cores. */
-  readonly isAsking: boolean;
-  readonly now: number;
+interface ReportOptions {
+  readonly log: Log;
+  readonly metrics: ApplyMetrics;
+  readonly events?: Pick<PodEvents, "record">;
+  readonly onNetwork?: (network: string) => void;
 }
 
 const maxListed = 20;
 
-/** Milliseconds between two reports of a claimed address: others choose how often their claims change. */
+/** Milliseconds between two reports of a claimed address: other tenants control how often their claims change. */
 const claimsPause = 600_000;
 
 function list(addresses: readonly string[]): string {
@@ -65,26 +31,25 @@ function list(addresses: readonly string[]): string {
   return addresses.slice(0, maxListed).join(", ") + (more > 0 ? ` and ${more} more` : "");
 }
 
-/** Logs each change once, and tracks Core's progress. */
+/** Writes the loop's log lines, Events and gauges, and tracks Core's progress. It logs each change once. */
 export class ApplyReport {
+  readonly #options: ReportOptions;
   readonly #log: Log;
-  readonly #metrics: ApplyMetrics;
-  readonly #events: Pick<PodEvents, "record"> | undefined;
-  readonly #said = new Set<string>();
+  readonly #problems: ProblemLog;
+  readonly #reported = new ChangeFilter();
+  readonly #healthReasons = new ChangeFilter();
+  /** By peerString. */
+  readonly #unreached = new ChangeFilter();
+  readonly #refused = new ChangeFilter();
   #healthy = false;
-  #network: string | undefined;
   #applied: string | undefined;
   #confirmed: string | undefined;
-  #outcome: string | undefined;
-  readonly #unreached = new Set<string>();
-  #claimed = "";
   #claimedAt = -Infinity;
-  #special = "";
 
-  constructor(log: Log, metrics: ApplyMetrics, events?: Pick<PodEvents, "record">) {
-    this.#log = log;
-    this.#metrics = metrics;
-    this.#events = events;
+  constructor(options: ReportOptions) {
+    this.#options = options;
+    this.#log = options.log;
+    this.#problems = new ProblemLog(options.log);
   }
 
   /** Hashes of the peers last sent to Core, and of those to which Core was last fully connected. */
@@ -92,16 +57,17 @@ export class ApplyReport {
     return { applied: this.#applied, confirmed: this.#confirmed };
   }
 
-  /** Logs Core's state before any step is taken. Each reason is logged once until Core's health changes. */
-  health({ health, obstacle }: Peering): void {
+  /** Reports Core's network and health. Each reason is logged once until Core's health changes or Core restarts. */
+  health({ hasRestarted }: CoreObservation, { health, obstacle, own }: Peering): void {
+    if (own && this.#reported.changed("network", own.network)) this.#options.onNetwork?.(own.network);
+    if (hasRestarted) this.#healthReasons.clear();
     if (!obstacle && health.reason === "proving") return;
     const reason = obstacle?.reason ?? health.reason;
     const detail = obstacle?.detail ?? health.detail;
     const wasHealthy = this.#healthy;
     this.#healthy = reason === "healthy";
-    if (this.#healthy !== wasHealthy) this.#said.clear();
-    if (this.#said.has(reason)) return;
-    this.#said.add(reason);
+    if (this.#healthy !== wasHealthy) this.#healthReasons.clear();
+    if (!this.#healthReasons.changed(reason)) return;
     const dials = obstacle ? "" : "; still connecting it to its peers";
     if (this.#healthy) this.#log.info({ event: "core.healthy", reason }, `Core is healthy: ${detail}`);
     else if (reason === "network-mismatch")
@@ -113,46 +79,64 @@ export class ApplyReport {
     else this.#log.info({ event: "core.waiting", reason }, `Core is not healthy yet: ${detail}${dials}`);
   }
 
-  /** After a restart of Core, reasons are logged again. */
-  restarted(): void {
-    this.#said.clear();
+  /** Logs each refused peer once for each reason. A peer that is about to get a drop needs no warning. */
+  refusals({ refusals }: Plan): void {
+    if (!refusals) return;
+    this.#refused.retain(refusals.keys());
+    for (const [peer, refusal] of refusals) {
+      const { noDrop, reason } = refusal;
+      if (noDrop !== "waiting" && this.#refused.changed(peer, `${reason} ${noDrop}`))
+        this.#log.warn(
+          { event: "peers.rejected", peer, reason, noDrop },
+          `Core is not connected to ${peer}: ${describeRefusal(refusal)}`,
+        );
+    }
   }
 
-  look({ chosen, isAsking, peering, peers, problems, now }: Look): void {
-    this.#reportUsurping(peering, now);
-    this.#reportSpecial(peering);
-    if (!peers || !chosen || peering.obstacle || isAsking) return;
+  dropBackoff({ milliseconds, validator, why }: BackoffNotice): void {
+    this.#log.warn(
+      { event: "core.drop.backoff", peer: validator, seconds: milliseconds / 1_000 },
+      `dropping peers does not help ${validator}: ${why}; no further drop for ${milliseconds / 60_000} minutes`,
+    );
+  }
+
+  /** Reports a finished reconcile. `differs`: milliseconds for which the mounted list has differed from the view. */
+  outcome(outcome: Outcome, differs: number, now: number): void {
+    this.#reportClaimants(outcome.peering, now);
+    this.#reportSpecial(outcome.peering);
+    this.#reportProgress(outcome, now);
+    this.#options.metrics.reconciled(describeGauges(outcome, differs));
+    this.#problems.update(outcome.problems, now);
+  }
+
+  /** Milliseconds until a warning is due, or Infinity. */
+  dueIn(now: number): number {
+    return this.#problems.dueIn(now);
+  }
+
+  #reportProgress({ isProvisional, peering, peers, problems }: Outcome, now: number): void {
+    if (!peering.chosen || peering.obstacle || isProvisional) return;
     const lacksPeers =
       (problems.noPeers ?? problems.omission) !== undefined && !peers.some(({ planned }) => planned);
     if (lacksPeers) this.#withdraw();
-    else this.#reportPeers(chosen, peers, now);
+    else this.#reportPeers(peering.chosen, peers, now);
   }
 
-  #reportUsurping({ usurping }: Peering, now: number): void {
-    const claimed = list(usurping.map(({ namespace, name }) => `${namespace}/${name}`));
-    if (claimed === this.#claimed || now - this.#claimedAt < claimsPause) return;
-    this.#claimed = claimed;
-    if (usurping.length === 0) return;
+  #reportClaimants({ claimants }: Peering, now: number): void {
+    if (now - this.#claimedAt < claimsPause) return;
+    const claimed = list(claimants.map(({ namespace, name }) => `${namespace}/${name}`));
+    if (!this.#reported.changed("claimants", claimed) || claimants.length === 0) return;
     this.#claimedAt = now;
     const note = `ignoring entries that claim this validator's address: ${claimed}`;
-    this.#log.warn({ event: "peers.usurping", count: usurping.length }, note);
-    this.#events?.record({ type: "Warning", reason: "AddressClaimed", action: "Apply", note });
+    this.#log.warn({ event: "peers.usurping", count: claimants.length }, note);
+    this.#options.events?.record({ type: "Warning", reason: "AddressClaimed", action: "Apply", note });
   }
 
   #reportSpecial({ special }: Peering): void {
     const entries = list(special.map((peer) => `${peer.namespace}/${peer.name} at ${peer.peerString}`));
-    if (entries === this.#special) return;
-    this.#special = entries;
-    if (special.length === 0) return;
+    if (!this.#reported.changed("special", entries) || special.length === 0) return;
     const note = `not dialing entries with special addresses: ${entries}`;
     this.#log.warn({ event: "peers.special", count: special.length }, note);
-  }
-
-  /** True if the agent's network changed. */
-  isNewNetwork(network: string): boolean {
-    if (network === this.#network) return false;
-    this.#network = network;
-    return true;
   }
 
   #reportPeers({ hash, since, source }: ChosenPeers, peers: readonly PeerStatus[], now: number): void {
@@ -166,8 +150,7 @@ export class ApplyReport {
       );
     }
     if (this.#applied !== hash) return;
-    const addresses = new Set(open.map(({ peerString }) => peerString));
-    for (const address of this.#unreached) if (!addresses.has(address)) this.#unreached.delete(address);
+    this.#unreached.retain(open.map(({ peerString }) => peerString));
     if (open.length === 0) this.#confirm(hash, planned.length, now - since);
     else this.#unconfirm(hash, open);
   }
@@ -175,15 +158,13 @@ export class ApplyReport {
   /** A plan without peers confirms nothing if there should be some. */
   #withdraw(): void {
     this.#confirmed = undefined;
-    this.#outcome = undefined;
+    this.#reported.forget("confirmed");
   }
 
   #confirm(hash: string, planned: number, took: number): void {
-    if (this.#confirmed !== hash) this.#metrics.confirmed(took);
+    if (this.#confirmed !== hash) this.#options.metrics.confirmed(took);
     this.#confirmed = hash;
-    const outcome = `confirmed ${hash}`;
-    if (outcome === this.#outcome) return;
-    this.#outcome = outcome;
+    if (!this.#reported.changed("confirmed", hash)) return;
     this.#log.info(
       { event: "peers.confirmed", hash, planned },
       planned === 0
@@ -195,12 +176,12 @@ export class ApplyReport {
   /** Each peer is logged once until Core is connected to it, because pending handshakes change constantly. */
   #unconfirm(hash: string, open: readonly PeerStatus[]): void {
     const unreached = open.filter(({ state }) => ["unreached", "unresolved", "stale"].includes(state));
-    if (unreached.every(({ peerString }) => this.#unreached.has(peerString))) return;
-    for (const { peerString } of unreached) this.#unreached.add(peerString);
+    const added = unreached.filter(({ peerString }) => this.#unreached.changed(peerString));
+    if (added.length === 0) return;
     const peers = unreached.map(
       ({ detail, peerString, refusal }) => peerString + (detail && !refusal ? ` (${detail})` : ""),
     );
-    this.#outcome = undefined;
+    this.#reported.forget("confirmed");
     this.#log.warn(
       { event: "peers.unconfirmed", hash, count: unreached.length },
       `Core can't reach ${list(peers)}; retrying`,

@@ -3,7 +3,7 @@ import type { Log } from "../../../lib/runtime/Log.ts";
 
 interface Warning {
   readonly event: "peers.omitted" | "peers.none" | "peers.shared-id" | "peers.shared-address";
-  /** Tells it from other warnings of the same event. Details may change without a new line. */
+  /** Distinguishes it from other warnings of the same event. Details may change without a new line. */
   readonly subject: string;
   readonly message: string;
 }
@@ -45,15 +45,15 @@ function warningsOf({
 /** Warns once of each problem that lasts, and again if it returns. */
 export class ProblemLog {
   readonly #log: Log;
-  /** When each current problem is to be logged, in monotonic milliseconds; infinite once it was. */
+  /** When the warning for each current problem is due, in monotonic milliseconds; Infinity once it is logged. */
   #dueAt: ReadonlyMap<string, number> = new Map();
 
   constructor(log: Log) {
     this.#log = log;
   }
 
-  /** Returns the milliseconds until a problem is to be logged; infinite if none is. */
-  see(problems: PeeringProblems, now: number): number {
+  /** Sets the current problems, and logs those that are due. */
+  update(problems: PeeringProblems, now: number): void {
     const dueAt = new Map<string, number>();
     for (const { event, message, subject } of warningsOf(problems)) {
       const key = `${event} ${subject}`;
@@ -62,6 +62,10 @@ export class ProblemLog {
       dueAt.set(key, due <= now ? Infinity : due);
     }
     this.#dueAt = dueAt;
-    return Math.min(...dueAt.values()) - now;
+  }
+
+  /** Milliseconds until the next warning is due, or Infinity. */
+  dueIn(now: number): number {
+    return Math.min(...this.#dueAt.values()) - now;
   }
 }

@@ -1,19 +1,8 @@
 import type { PeerStatus } from "../../../lib/contract/status/AgentStatus.ts";
 import type { AnyPeer } from "../../../lib/contract/Peer.ts";
 import type { PeerState } from "../../../lib/contract/status/statusCodes.ts";
-import type { DialRecord } from "../history/CoreAttempts.ts";
-import type { PeerTarget } from "../identify/PeerTargets.ts";
-
-/** The attempts to connect to a peer. */
-type Attempts = Pick<DialRecord, "attempts" | "lastAt">;
-
-/** In milliseconds. Core gives up on a silent peer after 5 s (Peer::recurrentTimerExpired, v27.1.0). */
-const patience = 10_000;
-
-/** True if these attempts should have led to a connection by now. */
-export function haveFailed({ attempts, lastAt }: Attempts, now: number): boolean {
-  return attempts > 1 || now - lastAt >= patience;
-}
+import { type Attempts, haveFailed } from "../history/CoreAttempts.ts";
+import type { PeerTarget } from "../identify/PeerTarget.ts";
 
 function stateOf(target: PeerTarget, attempts: Attempts | undefined, now: number): PeerState {
   const { addresses, connection, isSelf, planned, problem } = target;
@@ -26,7 +15,7 @@ function stateOf(target: PeerTarget, attempts: Attempts | undefined, now: number
   return haveFailed(attempts, now) ? "unreached" : "asked";
 }
 
-/** The state of each target, in the given order. `attemptsAt`: those at any of these addresses. */
+/** The state of each target, in the given order. `attemptsAt` returns the dials to any of the given addresses. */
 export function describePeers(
   targets: readonly PeerTarget[],
   attemptsAt: (addresses: readonly string[]) => Attempts | undefined,
@@ -59,7 +48,7 @@ function describeUnplanned({ cluster, namespace, name, peerString }: AnyPeer): P
   return { ...place, planned: false, state: "not-planned", attempts: 0 };
 }
 
-/** The state of each possible peer, in the order of `others`. Those without a target are not planned. */
+/** The state of each possible peer, in the order of `others`. Peers without a target are not planned. */
 export function withUnplanned(
   described: readonly PeerStatus[],
   others: readonly AnyPeer[],

@@ -1,22 +1,6 @@
 import type { PeerRefusal, PeerStatus } from "../../../lib/contract/status/AgentStatus.ts";
-import {
-  type NoDropReason,
-  noDropReasons,
-  refusalCures,
-  type RefusalReason,
-  refusalReasons,
-} from "../../../lib/contract/status/statusCodes.ts";
+import { noDropReasons, refusalReasons } from "../../../lib/contract/status/statusCodes.ts";
 import type { StaleConnection } from "../identify/StaleConnections.ts";
-
-/** `backoff`: milliseconds until the next drop is allowed. */
-export function makeRefusal(reason: RefusalReason, noDrop?: NoDropReason, backoff = 0): PeerRefusal {
-  return {
-    reason,
-    cure: refusalCures[reason],
-    ...(noDrop !== undefined && { noDrop }),
-    ...(noDrop === "backoff" && { retryInSeconds: Math.ceil(backoff / 1_000) }),
-  };
-}
 
 /** The cause, why the agent does not remove it, and the cure, as part of a sentence. */
 export function describeRefusal({ cure, noDrop, reason }: PeerRefusal): string {

@@ -11,22 +11,13 @@ import type {
 import { type NoPeersReason, noPeersReasons } from "../../../lib/contract/status/statusCodes.ts";
 import type { AgentSettings } from "../../agentSettings.ts";
 import type { CorePeer } from "../../core/CoreApi.ts";
-import type { Peering } from "../choose/assessPeering.ts";
-import type { PeerTarget } from "../identify/PeerTargets.ts";
-import type { StaleConnection } from "../identify/StaleConnections.ts";
+import type { PeerTarget } from "../identify/PeerTarget.ts";
+import type { SilentPeer } from "../identify/UncertainPeers.ts";
+import type { Snapshot } from "../Snapshot.ts";
 
-export interface ProblemInput {
-  readonly peering: Pick<Peering, "isListed" | "obstacle" | "special">;
-  /** Of the agent's picture; undefined while the peers come from the mounted list, which gives no reasons. */
-  readonly omissions: readonly Omission[] | undefined;
-  /** Undefined if Core's connections are unknown. */
-  readonly targets: readonly PeerTarget[] | undefined;
-  readonly connections: readonly CorePeer[];
+interface ProblemInput extends Snapshot {
   /** Peers of an unknown network whose Cores don't answer. */
-  readonly silent: readonly { readonly peer: AnyPeer; readonly detail: string }[];
-  /** Core's own node id, if it was asked for it. */
-  readonly nodeId: string | undefined;
-  readonly stale?: readonly StaleConnection[];
+  readonly silent: readonly SilentPeer[];
 }
 
 type ProblemSettings = Pick<AgentSettings, "candidate" | "pod">;
@@ -56,11 +47,10 @@ function omittedNearby(omissions: readonly Omission[], settings: ProblemSettings
   return found && `${found.namespace}/${found.name} is not listed: ${found.detail}`;
 }
 
-/** The webhook makes the agent of each pod with the validator label a candidate, and no other unless it is told to. */
-function findOmission(
-  { omissions, peering }: ProblemInput,
-  settings: ProblemSettings,
-): OwnOmission | undefined {
+/** By default, the webhook sets `candidate` to true exactly for the pods with the validator label. */
+function findOmission({ peering }: ProblemInput, settings: ProblemSettings): OwnOmission | undefined {
+  // The mounted list gives no reasons.
+  const omissions = peering.chosen?.omissions;
   if (!omissions || peering.isListed !== false) return undefined;
   const own = omissions.find((each) => isOwn(each, settings));
   const isValidator = settings.candidate === "true";
@@ -73,8 +63,8 @@ function findOmission(
 }
 
 function findNoPeers(input: ProblemInput, settings: ProblemSettings): NoPeers | undefined {
-  const { targets, omissions = [], peering, silent } = input;
-  if (!targets || peering.obstacle) return undefined;
+  const { targets, peering, silent } = input;
+  if (peering.obstacle) return undefined;
   const isPeer = ({ connection, isAwaited = false, isSelf, planned }: PeerTarget): boolean =>
     isAwaited || (!isSelf && (planned || connection?.authenticated === true));
   if (targets.some(isPeer)) return undefined;
@@ -88,7 +78,7 @@ function findNoPeers(input: ProblemInput, settings: ProblemSettings): NoPeers | 
   // A static peer may well be this Core's own load balancer.
   const unusable = [...selves, ...peering.special].find(({ nodeType }) => nodeType !== "External");
   if (unusable) return because("none-usable", placeOf(unusable));
-  const nearby = omittedNearby(omissions, settings);
+  const nearby = omittedNearby(peering.chosen?.omissions ?? [], settings);
   return nearby === undefined ? undefined : because("none-listed", nearby);
 }
 
@@ -98,7 +88,7 @@ function placeOf({ name, namespace, peerString }: AnyPeer): string {
 
 /** Only pods of this cluster count: a static peer or another cluster's entry may be a second way to the same Core. */
 function findSharedNodeIds(
-  { targets = [], nodeId, stale = [] }: ProblemInput,
+  { targets, nodeId, stale }: ProblemInput,
   { pod }: ProblemSettings,
 ): SharedNodeId[] {
   const pods = new Map<string, Set<string>>();
@@ -137,6 +127,6 @@ export function findProblems(input: ProblemInput, settings: ProblemSettings): Pe
     noPeers: findNoPeers(input, settings),
     unidentified: input.silent.slice(0, maxShown).map(({ detail, peer }) => `${placeOf(peer)}: ${detail}`),
     sharedNodeIds: findSharedNodeIds(input, settings).slice(0, maxShown),
-    sharedAddresses: findSharedAddresses(input.connections).slice(0, maxShown),
+    sharedAddresses: findSharedAddresses(input.core.connections).slice(0, maxShown),
   };
 }

@@ -88,7 +88,7 @@ describe("an applier whose Core is called from an address that is not in the lis
     scene.network.connect(scene.other(3), scene.core.address);
     await scene.clock.advance(1_000);
     const podAddresses = new Map([[advertised.peerString, three.peerString]]);
-    scene.picture.see([...scene.peers.slice(0, 2), advertised], { podAddresses });
+    scene.view.see([...scene.peers.slice(0, 2), advertised], { podAddresses });
     scene.run();
     await scene.clock.advance(minute);
     assert.deepEqual([statusOf("v3")?.state, statusOf("v3")?.address], ["connected", three.peerString]);
@@ -108,7 +108,7 @@ describe("an applier whose Core is called from an address that is not in the lis
     assert.ok(scene.isConfirmed());
   });
 
-  it("asks nobody for a node id while all planned peers are connected at their addresses", async () => {
+  it("looks up no node id while all planned peers are connected at their addresses", async () => {
     await open();
     scene.publish().run();
     await scene.clock.advance(10 * minute);

@@ -249,7 +249,7 @@ describe("an agent whose peer returns at a new address", () => {
     const advertised = makeValidator(2, { ip: "203.0.113.2" });
     let pod = makeValidator(2).peerString;
     const show = () => {
-      scene.picture.see([makeValidator(1), advertised], {
+      scene.view.see([makeValidator(1), advertised], {
         podAddresses: new Map([[advertised.peerString, pod]]),
       });
       scene.applier.notify();
@@ -291,7 +291,7 @@ describe("an agent whose peer advertises an address", () => {
     scene = new ApplierScene({ validators: 2 });
     scene.other(2).stop();
     scene.network.route(advertised.peerString, () => pod);
-    scene.picture.see([makeValidator(1), advertised], {
+    scene.view.see([makeValidator(1), advertised], {
       podAddresses: new Map([[advertised.peerString, pod]]),
     });
     scene.core.start();

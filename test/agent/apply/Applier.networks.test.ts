@@ -123,13 +123,13 @@ describe("an agent among validators whose entries name no network", () => {
     });
     open(ours, { [ours]: [2] });
     scene.probe.names.set("good.example", ["10.0.0.2"]).set("bad.example", ["127.0.0.1"]);
-    scene.picture.see([bare(1)], { named: [named(2, "good.example"), named(3, "bad.example")] });
+    scene.view.see([bare(1)], { named: [named(2, "good.example"), named(3, "bad.example")] });
     await scene.clock.advance(10_000);
     assert.deepEqual(scene.states(), { v2: "connected" });
     assert.ok(!scene.probe.asked.includes("127.0.0.1:11625"));
   });
 
-  it("does not count a list that names the networks as different from its picture", async () => {
+  it("does not count a list that names the networks as different from its view", async () => {
     open(testnet, { [testnet]: [2] }).publish([bare(1), bare(2)]);
     scene.mount([makeValidator(1), makeValidator(2)]);
     await scene.clock.advance(5_000);

@@ -29,17 +29,17 @@ describe("an applier with peers that are down", () => {
     );
   });
 
-  it("tells of each outage of a peer, although another one never comes back", async () => {
+  it("reports each outage of a peer, although another one never comes back", async () => {
     scene = new ApplierScene({ validators: 5 });
     scene.other(5).stop();
     await scene.startHealthy();
     scene.publish().run();
     await scene.clock.advance(5 * minute);
     for (let outage = 1; outage <= 2; outage += 1) {
-      const told = scene.log.about("peers.unconfirmed").length;
+      const logged = scene.log.about("peers.unconfirmed").length;
       scene.other(3).stop();
       await scene.clock.advance(5 * minute);
-      assert.equal(scene.log.about("peers.unconfirmed").length, told + 1, `outage ${outage}`);
+      assert.equal(scene.log.about("peers.unconfirmed").length, logged + 1, `outage ${outage}`);
       const [, , three = assert.fail()] = scene.peers;
       scene.join(three);
       await scene.clock.advance(15 * minute);

@@ -24,7 +24,7 @@ describe("what an agent reports beyond its planned connections", () => {
 
   for (const name of ["v1-0", "v1"])
     it(`warns once that it is omitted as ${name}, and confirms no empty plan`, async () => {
-      open().picture.see([], { omissions: [omitted(name, "ipv6-only")] });
+      open().view.see([], { omissions: [omitted(name, "ipv6-only")] });
       await scene.clock.advance(600_000);
       const { confirmed, listed, omission } = scene.status();
       const expected = { reason: "ipv6-only", detail: "because of ipv6-only" };
@@ -43,7 +43,7 @@ describe("what an agent reports beyond its planned connections", () => {
     });
 
   it("names the omitted Service if nothing shows its pod", async () => {
-    open().picture.see([], { omissions: [omitted("validators", "no-peer-port")] });
+    open().view.see([], { omissions: [omitted("validators", "no-peer-port")] });
     await scene.clock.advance(1_000);
     const { omission } = scene.status();
     assert.equal(omission?.reason, "unseen");
@@ -59,7 +59,7 @@ describe("what an agent reports beyond its planned connections", () => {
 
   it("reports no omission for a Core that is no validator", async () => {
     open({ environment: { CANDIDATE: "auto" } });
-    scene.picture.see(scene.peers.slice(1), { omissions: [omitted("v1", "not-a-validator")] });
+    scene.view.see(scene.peers.slice(1), { omissions: [omitted("v1", "not-a-validator")] });
     await scene.clock.advance(60_000);
     assert.deepEqual([scene.status().omission, scene.isConfirmed()], [undefined, true]);
   });
@@ -71,7 +71,7 @@ describe("what an agent reports beyond its planned connections", () => {
       ["no-address", undefined],
       ["no-peer-port", "none-listed"],
     ] as const) {
-      scene.picture.see(scene.peers, { omissions: [omitted("v2", reason)] });
+      scene.view.see(scene.peers, { omissions: [omitted("v2", reason)] });
       await scene.clock.advance(60_000);
       assert.deepEqual(
         [scene.status().noPeers?.reason, scene.isConfirmed()],

@@ -85,7 +85,7 @@ describe("an applier and config-reload", () => {
     assert.equal(scene.metrics.times("reloaded accepted"), 3);
   });
 
-  it("follows the mounted list, not the picture: a peer that is not mounted yet is dialed without a reload", async () => {
+  it("follows the mounted list, not the view: a peer that is not mounted yet is dialed without a reload", async () => {
     const scene = await start({ core: { onConfigReload: () => [] } });
     await scene.clock.advance(minute);
     scene.publish();

@@ -46,10 +46,10 @@ const event: fc.Arbitrary<Event> = fc.oneof(
   fc.record({ do: fc.constantFrom("publish", "mount"), count }),
   fc.record({ do: fc.constantFrom("replace", "drop"), index }),
 );
-const story = fc.array(fc.tuple(event, fc.integer({ min: 0, max: 90_000 })), { maxLength: 25 });
+const events = fc.array(fc.tuple(event, fc.integer({ min: 0, max: 90_000 })), { maxLength: 25 });
 
 function happen(scene: ApplierScene, event: Event): void {
-  const { core, network, peers, picture } = scene;
+  const { core, network, peers, view } = scene;
   if (event.do === "script") core.script = event.script;
   if (event.do === "fault") core.fault = event.fault;
   if (event.do === "restart" || (event.do === "start" && !core.running)) core.start();
@@ -57,8 +57,8 @@ function happen(scene: ApplierScene, event: Event): void {
   if (event.do === "cut") network.cut(core);
   if (event.do === "heal") network.heal(core);
   if (event.do === "notify") scene.applier.notify();
-  if (event.do === "cutOff") picture.cutOff();
-  if (event.do === "restore") picture.restore();
+  if (event.do === "cutOff") view.cutOff();
+  if (event.do === "restore") view.restore();
   if (event.do === "edit") scene.mount([...peers.slice(0, 1), makeValidator(stranger)]);
   if (event.do === "publish") scene.publish(peers.slice(0, event.count));
   if (event.do === "mount") scene.mount(peers.slice(0, event.count));
@@ -78,7 +78,7 @@ function calm(scene: ApplierScene): void {
   scene.core.fault = undefined;
   scene.network.heal(scene.core);
   if (!scene.core.running) scene.core.start();
-  scene.picture.restore();
+  scene.view.restore();
   scene.publish().mount();
 }
 
@@ -89,11 +89,11 @@ function assertCareful(scene: ApplierScene): void {
       "a reload of a Core that is unwell",
     );
   // The last state that the agent saw. Core's state may change between two responses.
-  let told = "";
+  let lastState = "";
   for (const { target, state, complaint } of scene.core.requests) {
-    if (target === "/info") told = state;
+    if (target === "/info") lastState = state;
     if (!target.startsWith("/connect")) continue;
-    assert.ok(!["Booting", "Stopping"].includes(told), `a dial while ${told}`);
+    assert.ok(!["Booting", "Stopping"].includes(lastState), `a dial while ${lastState}`);
     assert.equal(complaint, undefined);
   }
   const asked = [...scene.dials(), ...scene.reloads()].map(({ at }) => at).sort((a, b) => a - b);
@@ -102,14 +102,14 @@ function assertCareful(scene: ApplierScene): void {
 }
 
 /**
- * True if the agent may dial the address now: either the latest picture has it, or the picture is stale and a list that
+ * True if the agent may dial the address now: either the latest view has it, or the view is stale and a list that
  * arrived after its last proof has it.
  */
-function mayBeDialed({ clock, mounted, picture }: ApplierScene, address: string): boolean {
+function mayBeDialed({ clock, mounted, view }: ApplierScene, address: string): boolean {
   const names = (peers: readonly Peer[] | undefined): boolean =>
     peers?.some(({ peerString }) => peerString === address) === true;
-  if (names(picture.peers)) return true;
-  const [age, now] = [picture.age(), clock.monotonic()];
+  if (names(view.peers)) return true;
+  const [age, now] = [view.age(), clock.monotonic()];
   return (
     age >= 60_000 && mounted !== undefined && mounted.receivedAt > now - age && names(mounted.document.peers)
   );
@@ -131,7 +131,7 @@ const histories = Number(process.env["HISTORIES"] ?? 60);
 for (const reload of ["auto", "http", "connect"])
   it(`an agent follows its rules through any faults, and reconnects Core afterwards (${reload})`, async () => {
     await fc.assert(
-      fc.asyncProperty(story, fc.boolean(), async (story, supported) => {
+      fc.asyncProperty(events, fc.boolean(), async (events, supported) => {
         const wrong: string[] = [];
         const scene: ApplierScene = new ApplierScene({
           validators,
@@ -144,7 +144,7 @@ for (const reload of ["auto", "http", "connect"])
         });
         await scene.startHealthy();
         scene.publish().mount().run();
-        for (const [event, wait] of story) {
+        for (const [event, wait] of events) {
           happen(scene, event);
           await scene.clock.advance(wait);
         }

@@ -23,7 +23,7 @@ function slowly(core: CoreApi, { clock }: ApplierScene): Partial<CoreApi> {
   };
 }
 
-describe("an applier between its picture and the mounted list", () => {
+describe("an applier between its view and the mounted list", () => {
   const scenes: ApplierScene[] = [];
 
   /** Opens a scene with a healthy Core, and another Core at the stranger's address. */
@@ -34,7 +34,7 @@ describe("an applier between its picture and the mounted list", () => {
     return scene;
   }
 
-  /** Opens a scene where the picture and the mounted list have v1 to v4, and Core is connected to them. */
+  /** Opens a scene where the view and the mounted list have v1 to v4, and Core is connected to them. */
   async function settle(options: ApplierSceneOptions = {}): Promise<ApplierScene> {
     const scene = await open(options);
     scene.publish(scene.peers.slice(0, 4)).mount().run();
@@ -51,7 +51,7 @@ describe("an applier between its picture and the mounted list", () => {
     for (const scene of scenes.splice(0)) await scene.end();
   });
 
-  it("never dials an entry of an edited list while its picture is fresh", async () => {
+  it("never dials an entry of an edited list while its view is fresh", async () => {
     const scene = await settle();
     const dialed = scene.dialed();
     for (const list of [[...scene.peers.slice(0, 4), stranger], [stranger], [makeValidator(1), stranger]]) {
@@ -80,7 +80,7 @@ describe("an applier between its picture and the mounted list", () => {
     assert.deepEqual(scene.dialed(), ["10.0.0.4:11625", "10.0.0.5:11625"]);
   });
 
-  it("ignores the mounted list after a restart while it waits for its first picture", async () => {
+  it("ignores the mounted list after a restart while it waits for its first view", async () => {
     const scene = await open();
     scene.mount([makeValidator(1), stranger]).run();
     await scene.clock.advance(6_000);
@@ -106,17 +106,17 @@ describe("an applier between its picture and the mounted list", () => {
     scene.mount(scene.peers).run();
     await scene.clock.advance(1_000);
     assert.deepEqual(scene.dialed(), []);
-    scene.picture.failed = true;
+    scene.view.failed = true;
     scene.applier.notify();
     await scene.clock.advance(1_000);
     assert.ok(scene.isConfirmed(scene.peers));
   });
 
-  it("keeps its last picture during an outage if no newer list is mounted", async () => {
+  it("keeps its last view during an outage if no newer list is mounted", async () => {
     const scene = await settle();
     scene.mount([makeValidator(1), stranger]);
     await scene.clock.advance(1_000);
-    scene.picture.cutOff();
+    scene.view.cutOff();
     const dialed = scene.dialed();
     await scene.clock.advance(60 * minute);
     assert.deepEqual(scene.dialed(), dialed);
@@ -125,10 +125,10 @@ describe("an applier between its picture and the mounted list", () => {
   });
 
   for (let phase = 0; phase < 30; phase += 5)
-    it(`uses, during an outage, a newer list within 30 s after its picture expires (${phase} s after a check)`, async () => {
+    it(`uses, during an outage, a newer list within 30 s after its view expires (${phase} s after a check)`, async () => {
       const scene = await settle();
       await scene.clock.advance(phase * 1_000);
-      scene.picture.cutOff();
+      scene.view.cutOff();
       await scene.clock.advance(1_000);
       // Send no notification, so that the loop must find the list itself.
       scene.mounted = mountedNow(scene, scene.peers);
@@ -140,7 +140,7 @@ describe("an applier between its picture and the mounted list", () => {
 
   it("uses a new list as soon as it is mounted during a long outage", async () => {
     const scene = await settle();
-    scene.picture.cutOff();
+    scene.view.cutOff();
     await scene.clock.advance(10 * minute);
     scene.mount(scene.peers);
     await scene.clock.advance(500);
@@ -148,28 +148,28 @@ describe("an applier between its picture and the mounted list", () => {
     assert.deepEqual(sources(scene), ["picture", "last-picture", "file"]);
   });
 
-  it("returns to its picture within 5 s after the API recovers, even if nothing changed", async () => {
+  it("returns to its view within 5 s after the API recovers, even if nothing changed", async () => {
     const scene = await settle();
-    scene.picture.cutOff();
+    scene.view.cutOff();
     await scene.clock.advance(10 * minute);
     scene.mount([...scene.peers.slice(0, 4), stranger]);
     await scene.clock.advance(minute);
     assert.equal(scene.metrics.gauges?.source, "file");
-    scene.picture.restore();
+    scene.view.restore();
     await scene.clock.advance(5_100);
     assert.equal(scene.metrics.gauges?.source, "picture");
     assert.equal(scene.states()["v66"], undefined);
   });
 
-  it("keeps its picture after a pause of the process until the API confirms it", async () => {
+  it("keeps its view after a pause of the process until the API confirms it", async () => {
     const scene = await settle();
     scene.mount([makeValidator(1), stranger]);
     await scene.clock.advance(1_000);
-    scene.picture.cutOff();
+    scene.view.cutOff();
     scene.mount([...scene.peers.slice(0, 3), stranger]);
     scene.clock.leap(10 * minute);
     await scene.clock.advance(9_000);
-    scene.picture.restore();
+    scene.view.restore();
     await scene.clock.advance(minute);
     assert.deepEqual(sources(scene), ["picture"]);
     assert.ok(!scene.dialed().includes(stranger.peerString));
@@ -177,17 +177,17 @@ describe("an applier between its picture and the mounted list", () => {
 
   it("measures the time to a connection from when the peer came into use", async () => {
     const scene = await settle();
-    scene.picture.cutOff();
+    scene.view.cutOff();
     await scene.clock.advance(10 * minute);
     scene.mount(scene.peers);
     await scene.clock.advance(10 * minute);
-    scene.picture.restore();
+    scene.view.restore();
     await scene.clock.advance(10 * minute);
     assert.equal(scene.metrics.confirmations.length, 3);
     for (const took of scene.metrics.confirmations) assert.ok(took < 1_000, `${took} ms`);
   });
 
-  it("reloads after changes of the mounted list, not of the picture", async () => {
+  it("reloads after changes of the mounted list, not of the view", async () => {
     const scene = await settle({ core: { onConfigReload: () => [] } });
     assert.equal(scene.reloads().length, 1);
     scene.publish();

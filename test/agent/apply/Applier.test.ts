@@ -25,7 +25,7 @@ describe("an applier", () => {
     await scene.clock.advance(12_000);
     assert.deepEqual(scene.dialed(), ["10.0.0.3:11625", "10.0.0.4:11625"]);
     assert.deepEqual(scene.states(), { v2: "connected", v3: "connected", v4: "connected" });
-    const hash = scene.picture.hash();
+    const hash = scene.view.hash();
     assert.deepEqual([scene.status().applied, scene.status().confirmed], [hash, hash]);
     assert.deepEqual(scene.networks, ["testnet"]);
     const events = ["peers.applied", "peers.confirmed", "core.healthy", "core.reload.unsupported"];
@@ -115,7 +115,7 @@ describe("an applier", () => {
       [own.peerString, scene.core.address],
     ]);
     scene.join(three, { key: "v3" });
-    scene.picture.see([...scene.peers.slice(0, 2), three, four, own], { podAddresses });
+    scene.view.see([...scene.peers.slice(0, 2), three, four, own], { podAddresses });
     scene.run();
     await scene.clock.advance(minute);
     const { v3, v4, v5 } = scene.states();

@@ -38,7 +38,7 @@ function altered(core: CoreApi, changes: Partial<CoreApi>): CoreApi {
 
 /**
  * An applier and its Core, v1, among Cores that run no agent, in virtual time. It selects peers as an agent does, from
- * a picture and a mounted list that the test sets.
+ * a view and a mounted list that the test sets.
  */
 export class ApplierScene {
   readonly clock = new VirtualClock();
@@ -51,8 +51,8 @@ export class ApplierScene {
   readonly peers: readonly Peer[];
   readonly core: CoreModel;
   readonly probe: ModelProbe;
-  /** The agent's view of the API. There is no picture until the test calls `publish`. */
-  readonly picture = new ScriptedPeerView(this.clock);
+  /** The agent's view of the API. There is no view until the test calls `publish`. */
+  readonly view = new ScriptedPeerView(this.clock);
   /** The list that the kubelet has mounted. */
   mounted: MountedDocument | undefined;
   readonly selection: PeerSelection;
@@ -79,7 +79,7 @@ export class ApplierScene {
     });
     const mounted = { current: () => this.mounted, present: () => this.mounted };
     const { staticPeers } = settings;
-    this.selection = new PeerSelection({ picture: this.picture, mounted, staticPeers, clock, log });
+    this.selection = new PeerSelection({ view: this.view, mounted, staticPeers, clock, log });
     this.applier = new Applier({
       core: wrap ? altered(api, wrap(api, this)) : api,
       probe: this.probe,
@@ -97,13 +97,13 @@ export class ApplierScene {
 
   /** Makes the API show these peers, by default all of them. */
   publish(peers: readonly Peer[] = this.peers): this {
-    this.picture.see(peers);
+    this.view.see(peers);
     this.applier.notify();
     return this;
   }
 
   /** Swaps the mounted list, as the kubelet does. Defaults to the peers that the API shows. */
-  mount(peers: readonly Peer[] = this.picture.peers ?? []): this {
+  mount(peers: readonly Peer[] = this.view.peers ?? []): this {
     this.mounted = { document: makeDocument(peers), receivedAt: this.clock.monotonic() };
     this.applier.notify();
     return this;
@@ -153,7 +153,7 @@ export class ApplierScene {
   }
 
   /** True if Core has the connections that these peers require. Defaults to the peers that the API shows. */
-  isConfirmed(peers: readonly Peer[] = this.picture.peers ?? []): boolean {
+  isConfirmed(peers: readonly Peer[] = this.view.peers ?? []): boolean {
     return this.status().confirmed === makeDocument(peers).hash;
   }
 

@@ -3,12 +3,12 @@ import type { Peer } from "../../../lib/contract/Peer.ts";
 import type { Clock } from "../../../lib/runtime/Clock.ts";
 import { makeDocument } from "./makeDocument.ts";
 
-/** A picture that the test sets. It is absent at first, then continuously proven until `cutOff`. */
+/** A view that the test sets. It is absent at first, then continuously proven until `cutOff`. */
 export class ScriptedPeerView implements PeerViewReader {
   /** True once an API request has failed. */
   failed = false;
   readonly #clock: Clock;
-  #picture: PeerView | undefined;
+  #view: PeerView | undefined;
   #hash: string | undefined;
   #changedAt = 0;
   /** Monotonic milliseconds of the last proof; undefined while it is proven at every moment. */
@@ -22,7 +22,7 @@ export class ScriptedPeerView implements PeerViewReader {
   see(peers: readonly Peer[], more: Partial<PeerView> = {}): void {
     const { hash } = makeDocument(peers);
     if (hash !== this.#hash) this.#changedAt = this.#clock.monotonic();
-    this.#picture = { peers, omissions: [], ...more };
+    this.#view = { peers, omissions: [], ...more };
     this.#hash = hash;
   }
 
@@ -37,21 +37,21 @@ export class ScriptedPeerView implements PeerViewReader {
   }
 
   get peers(): readonly Peer[] | undefined {
-    return this.#picture?.peers;
+    return this.#view?.peers;
   }
 
   current(): PeerView | undefined {
-    return this.#picture;
+    return this.#view;
   }
 
   age(): number {
-    if (!this.#picture) return Infinity;
+    if (!this.#view) return Infinity;
     const now = this.#clock.monotonic();
     return now - (this.#provenAt ?? now);
   }
 
   unchangedFor(): number {
-    return this.#picture ? this.#clock.monotonic() - this.#changedAt : 0;
+    return this.#view ? this.#clock.monotonic() - this.#changedAt : 0;
   }
 
   hash(): string | undefined {

@@ -8,18 +8,18 @@ import { VirtualClock } from "../../lab/VirtualClock.ts";
 import { makeDocument } from "./makeDocument.ts";
 import { ScriptedPeerView } from "./ScriptedPeerView.ts";
 
-/** A selection between a picture and a mounted list that the test sets, in virtual time. */
+/** A selection between a view and a mounted list that the test sets, in virtual time. */
 export class SelectionScene {
   readonly clock = new VirtualClock();
   readonly log = new RecordedLog();
-  readonly picture = new ScriptedPeerView(this.clock);
+  readonly view = new ScriptedPeerView(this.clock);
   mounted: MountedDocument | undefined;
   readonly selection: PeerSelection;
 
   constructor(staticPeers: readonly Peer[] = [], onlyNamespace?: string) {
-    const { clock, log, picture } = this;
+    const { clock, log, view } = this;
     const mounted = { current: () => this.mounted };
-    this.selection = new PeerSelection({ picture, mounted, staticPeers, onlyNamespace, clock, log });
+    this.selection = new PeerSelection({ view, mounted, staticPeers, onlyNamespace, clock, log });
   }
 
   /** Replaces the mounted list. */
@@ -36,12 +36,12 @@ export class SelectionScene {
     return this.selection.status().differs;
   }
 
-  /** Shows these peers for a minute, then cuts off the API until the selection finds the picture stale. */
+  /** Shows these peers for a minute, then cuts off the API until the selection finds the view stale. */
   async growOld(peers: readonly Peer[]): Promise<this> {
-    this.picture.see(peers);
+    this.view.see(peers);
     await this.clock.advance(60_000);
     assert.equal(this.source(), "picture");
-    this.picture.cutOff();
+    this.view.cutOff();
     await this.clock.advance(60_000);
     this.source();
     await this.clock.advance(10_000);

@@ -40,7 +40,13 @@ async function start(
   t.after(() => running.stop());
   const picture = running.discovery;
   const mounted = { current: () => undefined };
-  const selection = new PeerSelection({ picture, mounted, staticPeers: own, clock, log: new RecordedLog() });
+  const selection = new PeerSelection({
+    view: picture,
+    mounted,
+    staticPeers: own,
+    clock,
+    log: new RecordedLog(),
+  });
   /** The peers that Core gets after this time. The leader would publish those with an address. */
   const after = async (milliseconds: number) => {
     await clock.advance(milliseconds);

@@ -429,7 +429,7 @@ describe("each alert of the chart, by the fault that it is for", { skip }, () =>
     const picture = new ScriptedPeerView(clock);
     let mounted = { document: makeDocument([makePeer(1)]), receivedAt: 0 };
     const selection = new PeerSelection({
-      picture,
+      view: picture,
       mounted: { current: () => mounted },
       staticPeers: [],
       clock,

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
-import { compareLists } from "../../../agent/apply/choose/PeerSelection.ts";
+import { compareLists } from "../../../agent/apply/choose/compareLists.ts";
 import { makePeer } from "../../../agent/discover/plan/Entry.ts";
 import { readNetwork } from "../../../agent/discover/read/observedNetwork.ts";
 import { hasStatedNames, withStatedName } from "../../../lib/contract/formerList.ts";

@@ -118,14 +118,14 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: "dials only when isolated or healthy",
-    file: "agent/apply/Applier.ts",
+    file: "agent/apply/plan/planStep.ts",
     find: ".filter(({ connection }) => !connection)",
     replace:
-      '.filter(({ connection }) => !connection && (health.verdict === "healthy" || health.reason === "isolated"))',
+      '.filter(({ connection }) => !connection && (peering.health.verdict === "healthy" || peering.health.reason === "isolated"))',
   },
   {
     name: "peers that are connected are dialed too",
-    file: "agent/apply/Applier.ts",
+    file: "agent/apply/plan/planStep.ts",
     find: ".filter(({ connection }) => !connection)",
     replace: ".filter(() => true)",
   },
@@ -137,21 +137,21 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: "an agent dials itself",
-    file: "agent/apply/choose/ownNetwork.ts",
+    file: "agent/apply/choose/peersOfNetwork.ts",
     find: "if (ownAddresses.has(peer.peerString)) {",
     replace: "if (ownAddresses.size > 1000) {",
   },
   {
     name: "networks are mixed",
-    file: "agent/apply/choose/ownNetwork.ts",
-    find: 'return stated === passphrase && (named ?? stated) === passphrase ? "member" : "stranger";',
+    file: "agent/apply/choose/peersOfNetwork.ts",
+    find: 'return stated === passphrase && (named ?? stated) === passphrase ? "member" : "foreign";',
     replace: 'return "member";',
   },
   {
     name: "a validator of an unknown network is dialed before it answers",
     file: "agent/apply/identify/UncertainPeers.ts",
-    find: "return isOpen ? { ...contact, planned: false, isAwaited: true } : contact;",
-    replace: "return contact;",
+    find: "return isOpen ? { ...target, planned: false, isAwaited: true } : target;",
+    replace: "return target;",
   },
   {
     name: "a Core that is down is taken for another network",
@@ -162,14 +162,14 @@ export const mutants: readonly Mutant[] = [
   {
     name: "the mounted list counts, whatever the agent sees",
     file: "agent/apply/choose/choosePeers.ts",
-    find: 'if (picture?.fresh) return choose("picture", "its answer is up to date", picture);',
+    find: 'if (view?.fresh) return choose("picture", "its answer is up to date", view);',
     replace: "",
   },
   {
     name: "a list from before the picture's proof counts",
     file: "agent/apply/choose/choosePeers.ts",
-    find: "if (mounted && isPublished && picture && mounted.receivedAt > picture.provenAt)",
-    replace: "if (mounted && picture)",
+    find: "if (mounted && isPublished && view && mounted.receivedAt > view.provenAt)",
+    replace: "if (mounted && view)",
   },
   {
     name: "a list that nobody published counts",
@@ -180,20 +180,20 @@ export const mutants: readonly Mutant[] = [
   {
     name: "the mounted list never counts",
     file: "agent/apply/choose/choosePeers.ts",
-    find: "if (mounted && isPublished && picture && mounted.receivedAt > picture.provenAt)",
-    replace: "if (mounted && isPublished && picture && mounted.receivedAt > Infinity)",
+    find: "if (mounted && isPublished && view && mounted.receivedAt > view.provenAt)",
+    replace: "if (mounted && isPublished && view && mounted.receivedAt > Infinity)",
   },
   {
     name: "no first picture is waited for",
     file: "agent/apply/choose/choosePeers.ts",
-    find: "if (!picture && !waited) return undefined;",
-    replace: "if (!picture && !waited && !mounted) return undefined;",
+    find: "if (!view && !waited) return undefined;",
+    replace: "if (!view && !waited && !mounted) return undefined;",
   },
   {
     name: "a stale picture counts for ever",
     file: "agent/apply/choose/PeerSelection.ts",
-    find: "const fresh = this.#staleSince === undefined || this.#countsFor() > 0;",
-    replace: "const fresh = this.#staleSince === undefined || this.#countsFor() > -Infinity;",
+    find: "const fresh = this.#staleSince === undefined || this.#graceLeft() > 0;",
+    replace: "const fresh = this.#staleSince === undefined || this.#graceLeft() > -Infinity;",
   },
   {
     name: "an agent does not look whether its picture is fresh again",
@@ -206,7 +206,7 @@ export const mutants: readonly Mutant[] = [
     file: "agent/Agent.ts",
     find: "selection: this.#selection,",
     replace:
-      'selection: {\n        choose: () => (this.#elector.leadership().role === "following" && this.#elector.leadership().holder === "" ? undefined : this.#selection.choose()),\n        changesIn: () => this.#selection.changesIn(),\n        differsFor: () => this.#selection.differsFor(),\n      },',
+      'selection: {\n        choose: () => (this.#election.leadership().role === "following" && this.#election.leadership().holder === "" ? undefined : this.#selection.choose()),\n        changesIn: () => this.#selection.changesIn(),\n        differsFor: () => this.#selection.differsFor(),\n      },',
   },
   {
     name: "Core is asked to reload when the picture changes",

@@ -7,14 +7,14 @@ import { SelectionScene } from "../SelectionScene.ts";
 const two = [makeValidator(1), makeValidator(2)];
 const three = [...two, makeValidator(3)];
 
-describe("the reported difference between the mounted list and the picture", () => {
+describe("the reported difference between the mounted list and the view", () => {
   it("has entries and a duration, until the list has caught up", async () => {
     const scene = new SelectionScene();
-    scene.picture.see(two);
+    scene.view.see(two);
     scene.mount(two);
     assert.deepEqual([scene.differs(), scene.selection.differsFor()], [undefined, 0]);
     await scene.clock.advance(20_000);
-    scene.picture.see(three);
+    scene.view.see(three);
     const difference = { missing: ["10.0.0.3:11625#testnet"], extra: [], count: 1 };
     assert.deepEqual(scene.differs(), { ...difference, seconds: 0 });
     await scene.clock.advance(600_400);
@@ -26,7 +26,7 @@ describe("the reported difference between the mounted list and the picture", () 
 
   it("continues if the list changes but still differs", async () => {
     const scene = new SelectionScene();
-    scene.picture.see(three);
+    scene.view.see(three);
     scene.mount(two);
     scene.differs();
     await scene.clock.advance(30_000);
@@ -35,28 +35,28 @@ describe("the reported difference between the mounted list and the picture", () 
     assert.deepEqual([seconds, extra], [30, ["10.0.0.9:11625#testnet"]]);
   });
 
-  it("is absent without a mounted list or a picture", async () => {
+  it("is absent without a mounted list or a view", async () => {
     const scene = new SelectionScene();
-    scene.picture.see(two);
+    scene.view.see(two);
     assert.equal(scene.differs(), undefined);
-    const blind = new SelectionScene();
-    blind.mount(two);
-    await blind.clock.advance(20_000);
-    assert.equal(blind.differs(), undefined);
+    const viewless = new SelectionScene();
+    viewless.mount(two);
+    await viewless.clock.advance(20_000);
+    assert.equal(viewless.differs(), undefined);
   });
 
-  it("is absent while the picture is not fresh, and starts over afterwards", async () => {
+  it("is absent while the view is not fresh, and starts over afterwards", async () => {
     const scene = await new SelectionScene().growOld(two);
     scene.mount(three);
     await scene.clock.advance(100_000);
     assert.deepEqual([scene.differs(), scene.selection.differsFor()], [undefined, 0]);
-    scene.picture.restore();
+    scene.view.restore();
     assert.equal(scene.differs()?.seconds, 0);
   });
 
   it("is none while the leader only has other static peers in its settings", () => {
     const scene = new SelectionScene();
-    scene.picture.see([...two, makeExternal(1)]);
+    scene.view.see([...two, makeExternal(1)]);
     scene.mount([...two, makeExternal(2)]);
     assert.equal(scene.differs(), undefined);
     scene.mount([makeValidator(1), makeExternal(2)]);
@@ -65,7 +65,7 @@ describe("the reported difference between the mounted list and the picture", () 
 
   it("is none if only names differ, or fields that the leader's version does not know", () => {
     const scene = new SelectionScene();
-    scene.picture.see(two);
+    scene.view.see(two);
     scene.mount([makeValidator(1), makeValidator(2, { name: "renamed" })]);
     assert.equal(scene.differs(), undefined);
   });

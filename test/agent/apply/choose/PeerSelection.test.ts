@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { compareLists } from "../../../../agent/apply/choose/PeerSelection.ts";
+import { compareLists } from "../../../../agent/apply/choose/compareLists.ts";
 import type { Peer } from "../../../../lib/contract/Peer.ts";
 import { makeDocument } from "../makeDocument.ts";
 import { makeExternal } from "../makeExternal.ts";
@@ -11,7 +11,7 @@ function makeMany(from: number, count: number): readonly Peer[] {
   return Array.from({ length: count }, (_, index) => makeValidator(from + index));
 }
 
-describe("the difference between the picture and the mounted list", () => {
+describe("the difference between the view and the mounted list", () => {
   const two = makeMany(1, 2);
 
   it("is empty for the same peers in any order", () => {
@@ -56,7 +56,7 @@ const two = [makeValidator(1), makeValidator(2)];
 const three = [...two, makeValidator(3)];
 
 describe("a selection of peers after the start", () => {
-  it("waits 10 s for the first picture, whatever is mounted", async () => {
+  it("waits 10 s for the first view, whatever is mounted", async () => {
     const scene = new SelectionScene();
     scene.mount(three);
     assert.equal(scene.source(), undefined);
@@ -78,18 +78,18 @@ describe("a selection of peers after the start", () => {
     const scene = new SelectionScene();
     scene.mount(three);
     await scene.clock.advance(100);
-    scene.picture.failed = true;
+    scene.view.failed = true;
     assert.equal(scene.source(), "file");
     assert.equal(scene.selection.status().reason, "the API has not answered this agent yet");
   });
 
-  it("uses the first picture as soon as it exists", async () => {
+  it("uses the first view as soon as it exists", async () => {
     for (const at of [0, 3_000, 20_000]) {
       const scene = new SelectionScene();
       scene.mount(three);
       await scene.clock.advance(at);
       scene.source();
-      scene.picture.see(two);
+      scene.view.see(two);
       assert.equal(scene.source(), "picture");
     }
   });
@@ -103,19 +103,19 @@ describe("a selection of peers after the start", () => {
 });
 
 describe("a selection of peers", () => {
-  it("keeps a picture that matched the API less than 60 s ago, and knows when it expires", async () => {
+  it("keeps a view that matched the API less than 60 s ago, and knows when it expires", async () => {
     const scene = new SelectionScene();
-    scene.picture.see(two);
-    scene.picture.cutOff();
+    scene.view.see(two);
+    scene.view.cutOff();
     await scene.clock.advance(59_000);
     assert.equal(scene.source(), "picture");
     assert.equal(scene.selection.changesIn(), 1_000);
   });
 
-  it("keeps an outdated picture for 10 s more", async () => {
+  it("keeps an outdated view for 10 s more", async () => {
     const scene = new SelectionScene();
-    scene.picture.see(two);
-    scene.picture.cutOff();
+    scene.view.see(two);
+    scene.view.cutOff();
     await scene.clock.advance(60_000);
     scene.mount(three);
     assert.equal(scene.source(), "picture");
@@ -127,43 +127,43 @@ describe("a selection of peers", () => {
     assert.equal(scene.source(), "file");
   });
 
-  it("keeps its picture after a pause of the process", async () => {
+  it("keeps its view after a pause of the process", async () => {
     const scene = new SelectionScene();
-    scene.picture.see(two);
+    scene.view.see(two);
     assert.equal(scene.source(), "picture");
-    scene.picture.cutOff();
+    scene.view.cutOff();
     scene.mount(three);
     scene.clock.leap(3_600_000);
     assert.equal(scene.source(), "picture");
     await scene.clock.advance(9_000);
-    scene.picture.restore();
+    scene.view.restore();
     assert.equal(scene.source(), "picture");
     assert.equal(scene.log.about("peers.source").length, 1);
   });
 
-  it("gives an outdated picture 10 s each time", async () => {
+  it("gives an outdated view 10 s each time", async () => {
     const scene = new SelectionScene();
-    scene.picture.see(two);
+    scene.view.see(two);
     for (let outage = 0; outage < 3; outage += 1) {
-      scene.picture.cutOff(60_000);
+      scene.view.cutOff(60_000);
       assert.equal(scene.source(), "picture");
       await scene.clock.advance(9_000);
-      scene.picture.restore();
+      scene.view.restore();
       assert.equal(scene.source(), "picture");
     }
   });
 
-  it("checks every 5 s whether its picture is fresh again, and then uses it", async () => {
+  it("checks every 5 s whether its view is fresh again, and then uses it", async () => {
     const scene = await new SelectionScene().growOld(two);
     assert.equal(scene.selection.changesIn(), 5_000);
     scene.mount(three);
     assert.equal(scene.source(), "file");
     assert.equal(scene.selection.changesIn(), 5_000);
-    scene.picture.restore();
+    scene.view.restore();
     assert.equal(scene.source(), "picture");
   });
 
-  it("never uses a list that is older than the picture", async () => {
+  it("never uses a list that is older than the view", async () => {
     const scene = new SelectionScene();
     scene.mount(three);
     await scene.clock.advance(1);
@@ -173,13 +173,13 @@ describe("a selection of peers", () => {
     assert.equal(scene.selection.status().hash, makeDocument(two).hash);
   });
 
-  it("returns to its last picture if the API confirmed that after the list arrived", async () => {
+  it("returns to its last view if the API confirmed that after the list arrived", async () => {
     const scene = await new SelectionScene().growOld(two);
     scene.mount(three);
     assert.equal(scene.source(), "file");
     await scene.clock.advance(1_000);
-    scene.picture.restore();
-    scene.picture.cutOff();
+    scene.view.restore();
+    scene.view.cutOff();
     await scene.clock.advance(60_000);
     scene.source();
     await scene.clock.advance(10_000);
@@ -192,23 +192,23 @@ describe("a selection of peers", () => {
     assert.deepEqual(scene.selection.choose()?.peers, [...two, external]);
     scene.mount(three);
     assert.deepEqual(scene.selection.choose()?.peers, [...three, external]);
-    scene.picture.restore();
+    scene.view.restore();
     assert.deepEqual(scene.selection.choose()?.peers, [...two, external]);
   });
 
-  it("stays the same array while nothing changes, so that nobody plans again", () => {
+  it("stays the same array while nothing changes, so that the plan is reused", () => {
     const scene = new SelectionScene([makeExternal(1)]);
-    scene.picture.see(two);
+    scene.view.see(two);
     assert.equal(scene.selection.choose()?.peers, scene.selection.choose()?.peers);
   });
 
   it("logs each change of source once, with the reason", async () => {
     const scene = await new SelectionScene().growOld(two);
-    for (let look = 0; look < 3; look += 1) scene.source();
+    for (let check = 0; check < 3; check += 1) scene.source();
     scene.mount(three);
-    for (let look = 0; look < 3; look += 1) scene.source();
-    scene.picture.restore();
-    for (let look = 0; look < 3; look += 1) scene.source();
+    for (let check = 0; check < 3; check += 1) scene.source();
+    scene.view.restore();
+    for (let check = 0; check < 3; check += 1) scene.source();
     assert.deepEqual(
       scene.log.lines.map(({ event, level, source, hash }) => [event, level, source, hash]),
       [
@@ -221,7 +221,7 @@ describe("a selection of peers", () => {
     assert.equal(scene.log.lines[0]?.message, "using peers from the API: its answer is up to date");
   });
 
-  it("knows when its peers came into use: at a change of the picture or of the source", async () => {
+  it("knows when its peers came into use: at a change of the view or of the source", async () => {
     const scene = await new SelectionScene().growOld(two);
     assert.equal(scene.selection.choose()?.since, 0);
     scene.mount(three);
@@ -230,11 +230,11 @@ describe("a selection of peers", () => {
     assert.equal(scene.selection.choose()?.since, taken);
     await scene.clock.advance(60_000);
     assert.equal(scene.selection.choose()?.since, taken);
-    scene.picture.restore();
+    scene.view.restore();
     const restored = scene.clock.monotonic();
     assert.equal(scene.selection.choose()?.since, restored);
     await scene.clock.advance(60_000);
-    scene.picture.see(three);
+    scene.view.see(three);
     await scene.clock.advance(100);
     assert.equal(scene.selection.choose()?.since, restored + 60_000);
   });

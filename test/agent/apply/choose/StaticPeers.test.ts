@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { StaticPeers } from "../../../../agent/apply/choose/PeerSelection.ts";
+import { StaticPeers } from "../../../../agent/apply/choose/StaticPeers.ts";
 import { makeExternal } from "../makeExternal.ts";
 import { makeValidator } from "../makeValidator.ts";
 
@@ -18,7 +18,7 @@ describe("static peers", () => {
     assert.deepEqual(own.joinedTo([claim]), [claim, first, second]);
   });
 
-  it("give the same array for the same array, so that nobody plans again", () => {
+  it("give the same array for the same array, so that the plan is reused", () => {
     const peers = [makeValidator(1)];
     assert.equal(own.joinedTo(peers), own.joinedTo(peers));
   });

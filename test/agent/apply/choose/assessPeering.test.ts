@@ -3,7 +3,7 @@ import { describe, it } from "node:test";
 import {
   assessPeering,
   type Peering,
-  type PeeringFindings,
+  type PeeringInput,
 } from "../../../../agent/apply/choose/assessPeering.ts";
 import { coreFailure } from "../../../../agent/core/readAnswer.ts";
 import type { CoreInfo } from "../../../../lib/contract/status/AgentStatus.ts";
@@ -19,7 +19,7 @@ const settings = {
 };
 const three = [makeValidator(1), makeValidator(2), makeValidator(3)];
 
-function found(peers: readonly Peer[] | undefined, info: Partial<CoreInfo> = {}): PeeringFindings {
+function found(peers: readonly Peer[] | undefined, info: Partial<CoreInfo> = {}): PeeringInput {
   return {
     chosen: peers && { source: "picture", reason: "why", peers, hash: "hash", since: 0 },
     mounted: undefined,
@@ -34,7 +34,7 @@ const earlier = assessPeering(
   settings,
 );
 
-function assess(findings: PeeringFindings, previous = earlier): Peering {
+function assess(findings: PeeringInput, previous = earlier): Peering {
   return assessPeering(findings, settings, previous);
 }
 

@@ -23,36 +23,36 @@ function mountedAt(receivedAt: number, peers: readonly Peer[]): MountedDocument 
 }
 
 function choose(given: Partial<PeerCandidates>): ChosenPeers | undefined {
-  return choosePeers({ picture: undefined, mounted: undefined, waited: true, ...given });
+  return choosePeers({ view: undefined, mounted: undefined, waited: true, ...given });
 }
 
-const picture = seen([own, two]);
+const view = seen([own, two]);
 const stale = seen([own, two], { fresh: false });
 const newer = mountedAt(5_001, [own, three]);
 const older = mountedAt(5_000, [own, three]);
 const created = { ...newer, document: { ...newer.document, revision: { epoch: 0, sequence: 0 } } };
 
 describe("the chosen peers", () => {
-  it("are those of a fresh picture, whatever is mounted", () => {
+  it("are those of a fresh view, whatever is mounted", () => {
     for (const mounted of [undefined, older, newer])
-      assert.deepEqual(choose({ picture, mounted }), {
+      assert.deepEqual(choose({ view, mounted }), {
         source: "picture",
         reason: "its answer is up to date",
         peers: [own, two],
-        hash: picture.hash,
+        hash: view.hash,
         since: 1_000,
       });
   });
 
-  it("are undefined while the agent waits for its first picture, whatever is mounted", () => {
+  it("are undefined while the agent waits for its first view, whatever is mounted", () => {
     assert.equal(choose({ waited: false, mounted: newer }), undefined);
   });
 
-  it("are undefined without a picture and a list", () => {
+  it("are undefined without a view and a list", () => {
     assert.equal(choose({}), undefined);
   });
 
-  it("are those of the mounted list if no picture arrived in time", () => {
+  it("are those of the mounted list if no view arrived in time", () => {
     assert.deepEqual(choose({ mounted: older }), {
       source: "file",
       reason: "the API has not answered this agent yet",
@@ -62,8 +62,8 @@ describe("the chosen peers", () => {
     });
   });
 
-  it("are those of a mounted list that is newer than an outdated picture", () => {
-    assert.deepEqual(choose({ picture: stale, mounted: newer }), {
+  it("are those of a mounted list that is newer than an outdated view", () => {
+    assert.deepEqual(choose({ view: stale, mounted: newer }), {
       source: "file",
       reason: "it is newer than this agent's last view of the API",
       peers: [own, three],
@@ -77,8 +77,8 @@ describe("the chosen peers", () => {
     ["the mounted list came before its last proof", older],
     ["no agent has published the mounted list yet", created],
   ] as const)
-    it(`are those of an outdated picture if ${what}`, () => {
-      assert.deepEqual(choose({ picture: stale, mounted }), {
+    it(`are those of an outdated view if ${what}`, () => {
+      assert.deepEqual(choose({ view: stale, mounted }), {
         source: "last-picture",
         reason: "the API does not answer, and no newer list is mounted",
         peers: [own, two],
@@ -90,16 +90,16 @@ describe("the chosen peers", () => {
   it("do not depend on revisions of published lists", () => {
     for (const revision of ["1.1", "9.9"]) {
       const mounted = { ...older, document: makeDocument([own, three], revision) };
-      assert.equal(choose({ picture, mounted })?.source, "picture");
-      assert.equal(choose({ picture: stale, mounted })?.source, "last-picture");
-      assert.equal(choose({ picture: stale, mounted: { ...mounted, receivedAt: 5_001 } })?.source, "file");
+      assert.equal(choose({ view, mounted })?.source, "picture");
+      assert.equal(choose({ view: stale, mounted })?.source, "last-picture");
+      assert.equal(choose({ view: stale, mounted: { ...mounted, receivedAt: 5_001 } })?.source, "file");
     }
   });
 
   const peers = fc.subarray(Array.from({ length: 6 }, (_, index) => makeValidator(index + 1)));
   const time = fc.integer({ min: 0, max: 5 });
   const candidates: fc.Arbitrary<PeerCandidates> = fc.record({
-    picture: fc.option(
+    view: fc.option(
       fc
         .record({ peers, since: time, provenAt: time, fresh: fc.boolean() })
         .map((drawn) => seen(drawn.peers, drawn)),
@@ -111,24 +111,24 @@ describe("the chosen peers", () => {
     ),
     waited: fc.boolean(),
   });
-  it("always come from one source, and never from a list older than the picture", () => {
+  it("always come from one source, and never from a list older than the view", () => {
     fc.assert(
       fc.property(candidates, (drawn) => {
-        const { picture: ownPicture, mounted, waited } = drawn;
+        const { view: ownView, mounted, waited } = drawn;
         const chosen = choosePeers(drawn);
         const mayCount = {
-          picture: ownPicture?.fresh === true,
+          picture: ownView?.fresh === true,
           file:
             mounted !== undefined &&
-            (ownPicture ? !ownPicture.fresh && mounted.receivedAt > ownPicture.provenAt : waited),
-          "last-picture": ownPicture?.fresh === false && (mounted?.receivedAt ?? -1) <= ownPicture.provenAt,
+            (ownView ? !ownView.fresh && mounted.receivedAt > ownView.provenAt : waited),
+          "last-picture": ownView?.fresh === false && (mounted?.receivedAt ?? -1) <= ownView.provenAt,
         };
         assert.deepEqual(
           Object.entries(mayCount).flatMap(([source, may]) => (may ? [source] : [])),
           chosen ? [chosen.source] : [],
         );
         if (!chosen) return;
-        const source = chosen.source === "file" ? mounted?.document.peers : ownPicture?.peers;
+        const source = chosen.source === "file" ? mounted?.document.peers : ownView?.peers;
         assert.equal(chosen.peers, source);
       }),
     );

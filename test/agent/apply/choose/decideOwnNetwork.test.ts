@@ -73,7 +73,7 @@ describe("the agent's own network", () => {
       assert.equal(networkIn(decide([entry])), networkOf("Core's own ; 2026"));
     });
 
-  it("is unknown without an entry until Core tells its passphrase", () => {
+  it("is unknown without an entry until Core reports its passphrase", () => {
     assert.deepEqual(decideOwnNetwork(others, self, undefined), { ok: true, own: undefined });
   });
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import * as fc from "fast-check";
-import { type Membership, peersOfNetwork } from "../../../../agent/apply/choose/ownNetwork.ts";
+import { type Membership, peersOfNetwork } from "../../../../agent/apply/choose/peersOfNetwork.ts";
 import { networkOf } from "../../../../lib/contract/networks.ts";
 import type { AnyPeer, Peer } from "../../../../lib/contract/Peer.ts";
 import { makeExternal } from "../makeExternal.ts";
@@ -33,8 +33,8 @@ describe("the possible peers of a Core", () => {
 
   it("come with the entries that claim its address, on any network", () => {
     const zz = makeValidator(7, { ip: self.ip, namespace: "elsewhere", network: "zz" });
-    const { others, usurping } = peersOfNetwork([own, zz, two], membership);
-    assert.deepEqual([others, usurping], [[two], [zz]]);
+    const { others, claimants } = peersOfNetwork([own, zz, two], membership);
+    assert.deepEqual([others, claimants], [[two], [zz]]);
   });
 
   it("exclude addresses that can't belong to another host", () => {

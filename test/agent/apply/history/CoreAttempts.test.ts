@@ -9,7 +9,7 @@ const none = new Set<string>();
 /** Returns a CoreAttempts that always picks the longest delay. */
 function remember(): CoreAttempts {
   const made = new CoreAttempts({ next: () => 1 });
-  made.see("first");
+  made.recordStart("first");
   return made;
 }
 
@@ -73,15 +73,15 @@ describe("the attempts at Core", () => {
     const made = remember();
     made.dialed(address, 0);
     made.reloaded("a", "unsupported", 0);
-    assert.equal(made.see("first"), false);
+    assert.equal(made.recordStart("first"), false);
     assert.equal(made.reload.state, "unsupported");
-    assert.equal(made.see("second"), true);
+    assert.equal(made.recordStart("second"), true);
     assert.equal(made.reload.state, "untried");
     assert.equal(made.dial(address), undefined);
   });
 
   it("do not count the first start as a restart", () => {
-    assert.equal(new CoreAttempts({ next: () => 0 }).see("first"), false);
+    assert.equal(new CoreAttempts({ next: () => 0 }).recordStart("first"), false);
   });
 
   it("are forgotten for peers that are no longer planned", () => {

@@ -14,8 +14,8 @@ function connection(differing: Partial<CorePeer> = {}): CorePeer {
 function left(after: number, ...connections: readonly CorePeer[]): readonly boolean[] {
   const dials = new TenantDials();
   dials.dialed(peer, 0);
-  dials.see([], connections, after);
-  dials.see([], connections, after);
+  dials.update([], connections, after);
+  dials.update([], connections, after);
   return dials.former.map(({ isConnected }) => isConnected);
 }
 

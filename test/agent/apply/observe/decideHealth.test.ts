@@ -11,7 +11,7 @@ import { makeInfo } from "../makeInfo.ts";
 const testnet = { network: "testnet", passphrase: "Test SDF Network ; September 2015" };
 const lab = { network: "lab", passphrase: undefined };
 
-function look(
+function check(
   differing: Partial<CoreInfo>,
   previous?: Health,
   now = 0,
@@ -24,33 +24,33 @@ function look(
 function twice(differing: Partial<CoreInfo>, own?: typeof lab): Health {
   const { ledgerNumber } = makeInfo(differing);
   const next = { ...differing, ledgerNumber: ledgerNumber + (ledgerNumber > 1 ? 1 : 0) };
-  return look(next, look(differing, undefined, 0, own), 5_000, own);
+  return check(next, check(differing, undefined, 0, own), 5_000, own);
 }
 
 describe("the gate for config-reloads", () => {
   it("opens after a ledger closed between two good checks, at least a second apart", () => {
-    const first = look({ ledgerNumber: 100 });
+    const first = check({ ledgerNumber: 100 });
     assert.deepEqual([first.verdict, first.reason], ["able", "proving"]);
-    assert.equal(look({ ledgerNumber: 101 }, first, 999).reason, "proving");
-    const same = look({ ledgerNumber: 100 }, first, 9_000);
+    assert.equal(check({ ledgerNumber: 101 }, first, 999).reason, "proving");
+    const same = check({ ledgerNumber: 100 }, first, 9_000);
     assert.equal(same.reason, "proving");
-    assert.equal(look({ ledgerNumber: 101 }, same, 9_001).verdict, "healthy");
+    assert.equal(check({ ledgerNumber: 101 }, same, 9_001).verdict, "healthy");
   });
 
   it("stays open while every check is good", () => {
     let health = twice({});
     for (let now = 30_000; now < 300_000; now += 30_000) {
-      health = look({ ledgerNumber: 101 }, health, now);
+      health = check({ ledgerNumber: 101 }, health, now);
       assert.equal(health.verdict, "healthy");
     }
   });
 
   it("needs a new proof after a bad check, and after a restart of Core", () => {
-    const bad = look({ ledgerAgeSeconds: 20 }, twice({}), 6_000);
+    const bad = check({ ledgerAgeSeconds: 20 }, twice({}), 6_000);
     assert.equal(bad.proof, undefined);
-    assert.equal(look({ ledgerNumber: 102 }, bad, 8_000).reason, "proving");
+    assert.equal(check({ ledgerNumber: 102 }, bad, 8_000).reason, "proving");
     const restarted = { startedOn: "2026-01-01T01:00:00Z", ledgerNumber: 102 };
-    assert.equal(look(restarted, twice({}), 6_000).reason, "proving");
+    assert.equal(check(restarted, twice({}), 6_000).reason, "proving");
   });
 
   const able: readonly (readonly [string, Partial<CoreInfo>, Health["reason"]])[] = [
@@ -136,8 +136,8 @@ describe("the gate for dialing", () => {
         const able = !["Booting", "Stopping"].includes(state) && network === testnet.passphrase;
         const good =
           able && state === "Synced!" && ledgerAgeSeconds < 15 && ledgerNumber > 1 && authenticatedPeers > 0;
-        const first = look(differing);
-        const second = look({ ...differing, ledgerNumber: ledgerNumber + grown }, first, 5_000);
+        const first = check(differing);
+        const second = check({ ...differing, ledgerNumber: ledgerNumber + grown }, first, 5_000);
         assert.equal(first.verdict, able ? "able" : "waiting");
         assert.equal(second.verdict === "healthy", good && grown > 0);
         assert.equal(second.verdict === "waiting", !able);

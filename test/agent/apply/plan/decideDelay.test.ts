@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { type DelayInput, decideDelay } from "../../../../agent/apply/plan/decideStep.ts";
+import { type DelayInput, decideDelay } from "../../../../agent/apply/plan/decideDelay.ts";
 import type { PeerStatus } from "../../../../lib/contract/status/AgentStatus.ts";
 import type { PeerState } from "../../../../lib/contract/status/statusCodes.ts";
 import { makeValidator } from "../makeValidator.ts";
@@ -16,7 +16,7 @@ function next(differing: Partial<DelayInput>): number {
   return decideDelay({ ...calm, ...differing });
 }
 
-describe("the next check of Core", () => {
+describe("the next reconcile", () => {
   it("comes after 30 s if all is well", () => {
     assert.equal(next({ peers: [peer("connected"), peer("not-planned", false)] }), 30_000);
   });

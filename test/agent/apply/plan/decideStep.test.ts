@@ -3,7 +3,7 @@ import { describe, it } from "node:test";
 import * as fc from "fast-check";
 import type { DialRecord, ReloadRecord } from "../../../../agent/apply/history/CoreAttempts.ts";
 import { decideStep, type Step, type StepInput } from "../../../../agent/apply/plan/decideStep.ts";
-import type { DialAddress } from "../../../../agent/apply/history/TenantDials.ts";
+import type { DialAddress } from "../../../../agent/apply/plan/DialAddress.ts";
 import { makeValidator } from "../makeValidator.ts";
 
 const now = 100_000;

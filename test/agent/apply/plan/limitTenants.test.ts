@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import type { PeerTarget } from "../../../../agent/apply/identify/PeerTargets.ts";
+import type { PeerTarget } from "../../../../agent/apply/identify/PeerTarget.ts";
 import { limitTenants } from "../../../../agent/apply/plan/limitTargets.ts";
 import type { FormerDial } from "../../../../agent/apply/history/TenantDials.ts";
 import { makeValidator } from "../makeValidator.ts";

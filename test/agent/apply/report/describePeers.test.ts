@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { describePeers } from "../../../../agent/apply/report/describePeers.ts";
-import type { PeerTarget } from "../../../../agent/apply/identify/PeerTargets.ts";
+import type { PeerTarget } from "../../../../agent/apply/identify/PeerTarget.ts";
 import type { CorePeer } from "../../../../agent/core/CoreApi.ts";
 import { makeValidator } from "../makeValidator.ts";
 

@@ -1,0 +1,103 @@
+import type { Clock } from "../../../lib/runtime/Clock.ts";
+import type { Random } from "../../../lib/runtime/Random.ts";
+import { runTasks } from "../../../lib/runtime/runTasks.ts";
+import type { AgentSettings } from "../../agentSettings.ts";
+import { NetworkProbes } from "../../core/NetworkProbes.ts";
+import type { PeerProbe } from "../../core/PeerProbe.ts";
+import { type Exclusions, isSameExclusions, type Peering } from "../choose/assessPeering.ts";
+import type { CoreObservation } from "../observe/observeCore.ts";
+import type { PeerTarget } from "./PeerTarget.ts";
+import { PeerTargets } from "./PeerTargets.ts";
+import { type StaleConnection, StaleConnections } from "./StaleConnections.ts";
+import { type SilentPeer, UncertainPeers } from "./UncertainPeers.ts";
+
+/** Who is at the chosen addresses and behind Core's connections. */
+export interface Identities {
+  /** The peers that are planned or may be connected; empty if Core's connections are unknown. */
+  readonly targets: readonly PeerTarget[];
+  readonly stale: readonly StaleConnection[];
+  /** Core's own node id, if known. */
+  readonly nodeId: string | undefined;
+}
+
+interface PeerIdentifierOptions {
+  readonly probe: PeerProbe;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly settings: Pick<AgentSettings, "pod" | "coreUrl" | "corePeerPort" | "loopbackPeers">;
+  /** Called when an answer changes. */
+  readonly onChange: () => void;
+}
+
+const noAddresses: ReadonlyMap<string, string> = new Map();
+
+/**
+ * Finds out who is at an address: its IPs, its node id and its network. A reconcile never waits for DNS or another
+ * Core. It gets the cached answers, the missing ones are looked up in the background, and `onChange` triggers the next
+ * reconcile.
+ */
+export class PeerIdentifier {
+  readonly #onChange: () => void;
+  readonly #probes: NetworkProbes;
+  readonly #targets: PeerTargets;
+  readonly #uncertain: UncertainPeers;
+  readonly #stale: StaleConnections;
+
+  constructor(options: PeerIdentifierOptions) {
+    this.#onChange = options.onChange;
+    this.#probes = new NetworkProbes(options);
+    this.#targets = new PeerTargets(options);
+    this.#uncertain = new UncertainPeers(this.#probes);
+    this.#stale = new StaleConnections(options);
+  }
+
+  /** Runs the lookups until the signal aborts. */
+  run(signal: AbortSignal): Promise<void> {
+    const tasks = {
+      targets: (inner: AbortSignal) => this.#targets.run(inner),
+      stale: (inner: AbortSignal) => this.#stale.run(inner),
+      networks: (inner: AbortSignal) => this.#probes.run(inner),
+    };
+    return runTasks(tasks, signal);
+  }
+
+  /**
+   * Matches Core's connections with the peers, and starts the lookups that this leaves open. `unreached` has the
+   * addresses that Core failed to connect to.
+   */
+  identify(peering: Peering, core: CoreObservation, unreached: ReadonlySet<string>): Identities {
+    const { basis, chosen, entriesAt, obstacle, others, uncertain } = peering;
+    const passphrase = basis?.passphrase ?? "";
+    const podAddresses = chosen?.podAddresses ?? noAddresses;
+    const listing = { others, entriesAt, podAddresses };
+    const stale = obstacle ? this.#stale.pause() : this.#stale.find(core.connections, listing, passphrase);
+    if (!core.peers?.ok) return { targets: [], stale, nodeId: this.nodeId };
+
+    const connections = core.connections.filter(
+      (each) => !stale.some(({ connection }) => connection === each),
+    );
+    const query = { ...listing, connections, passphrase, unreached };
+    const planned = new Set(peering.planned.map(({ peerString }) => peerString));
+    const found = this.#targets.find({ ...query, planned });
+    const targets = this.#uncertain.admit({ ...query, uncertain, targets: found });
+    this.#stale.remember(targets, listing);
+    // An excluded address may have a new owner, which changes the plan.
+    if (basis && !isSameExclusions(basis.excluded, this.excluded())) this.#onChange();
+    return { targets, stale, nodeId: this.nodeId };
+  }
+
+  /** Core's own node id. The agent asks for it only while a planned peer is unreached. */
+  get nodeId(): string | undefined {
+    return this.#targets.nodeId;
+  }
+
+  /** The peers of an unknown network that the plan must leave out. */
+  excluded(): Exclusions {
+    return this.#uncertain.excluded();
+  }
+
+  /** The peers of an unknown network whose Cores have never answered. */
+  silent(): readonly SilentPeer[] {
+    return this.#uncertain.silent();
+  }
+}

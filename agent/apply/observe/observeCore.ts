@@ -1,0 +1,40 @@
+import type { CoreInfo } from "../../../lib/contract/status/AgentStatus.ts";
+import type { Clock } from "../../../lib/runtime/Clock.ts";
+import type { Log } from "../../../lib/runtime/Log.ts";
+import type { CoreApi, CorePeer, CorePeers, CoreResult } from "../../core/CoreApi.ts";
+import type { CoreHistory } from "../history/CoreHistory.ts";
+
+/** Core's answers at the start of a reconcile. */
+export interface CoreObservation {
+  readonly info: CoreResult<CoreInfo>;
+  /** When `info` arrived, in monotonic milliseconds. */
+  readonly answeredAt: number;
+  readonly hasRestarted: boolean;
+  /** Undefined if `info` failed, because the agent then does not ask. */
+  readonly peers: CoreResult<CorePeers> | undefined;
+  /** The connections in `peers`; empty if they are unknown. */
+  readonly connections: readonly CorePeer[];
+}
+
+interface ObserveOptions {
+  readonly core: Pick<CoreApi, "info" | "peers">;
+  readonly clock: Clock;
+  readonly log: Log;
+}
+
+/** Reads `/info` and `/peers`, and records Core's start and passphrase in the history. */
+export async function observeCore(
+  { clock, core, log }: ObserveOptions,
+  history: CoreHistory,
+  signal: AbortSignal,
+): Promise<CoreObservation> {
+  const info = await core.info(signal);
+  const answeredAt = clock.monotonic();
+  if (!info.ok) return { info, answeredAt, hasRestarted: false, peers: undefined, connections: [] };
+  const { network, startedOn } = info.value;
+  const hasRestarted = history.recordStart(startedOn);
+  if (hasRestarted) log.info({ event: "core.restarted", startedOn }, `Core restarted at ${startedOn}`);
+  if (network !== "") history.passphrase = network;
+  const peers = await core.peers(signal);
+  return { info, answeredAt, hasRestarted, peers, connections: peers.ok ? peers.value.connections : [] };
+}
