@@ -6,15 +6,15 @@ import type { Clock } from "./Clock.ts";
  */
 export class Heartbeat {
   readonly name: string;
+  /** The longest time between two beats of a healthy loop, in milliseconds. */
+  readonly period: number;
   readonly #clock: Clock;
-  readonly #period: number;
   #last: number;
 
-  /** `period`: the longest time between two beats of a healthy loop, in milliseconds. */
   constructor(name: string, clock: Clock, period: number) {
     this.name = name;
     this.#clock = clock;
-    this.#period = period;
+    this.period = period;
     this.#last = clock.monotonic();
   }
 
@@ -24,6 +24,6 @@ export class Heartbeat {
 
   /** Milliseconds by which the loop is overdue, or 0. */
   overdue(): number {
-    return Math.max(0, this.#clock.monotonic() - this.#last - 3 * this.#period);
+    return Math.max(0, this.#clock.monotonic() - this.#last - 3 * this.period);
   }
 }

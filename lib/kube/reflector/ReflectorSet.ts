@@ -2,7 +2,7 @@ import type { ApiError } from "../ApiError.ts";
 import type { Collection, KubeApi } from "../KubeApi.ts";
 import type { KubeObject } from "../KubeObject.ts";
 import { PageDeadline } from "./PageDeadline.ts";
-import { Reflector } from "./Reflector.ts";
+import { Reflector, type ReflectorOptions } from "./Reflector.ts";
 import type { Clock } from "../../runtime/Clock.ts";
 import { Heartbeat } from "../../runtime/Heartbeat.ts";
 import { NestedAbort } from "../../runtime/NestedAbort.ts";
@@ -37,6 +37,9 @@ interface Member extends Cache {
   refusals: Refusals | undefined;
 }
 
+/** The handlers of a fixed watch. */
+type Handlers = Pick<ReflectorOptions, "onChange" | "onFailure" | "onRecovery">;
+
 export interface ReflectorSetOptions {
   readonly api: KubeApi;
   readonly clock: Clock;
@@ -66,10 +69,15 @@ const hour = 3_600_000;
 /** Maximum milliseconds between two failures of a series: the longest backoff, and a request that times out. */
 const longestGap = 45_000;
 
-/** Runs one Reflector for each watch that is wanted, like client-go's informer factory. */
+/**
+ * Owns a set of Reflectors, like client-go's informer factory. A controller adds its fixed watches once (`add`). If the
+ * cluster's content decides what to watch, it asks for the caches that it needs in each pass (`get`), and then stops
+ * the others (`prune`).
+ */
 export class ReflectorSet {
   readonly #options: ReflectorSetOptions;
   readonly #members = new Map<string, Member>();
+  readonly #fixed: Pick<Reflector<KubeObject>, "run">[] = [];
   readonly #running = new Set<Promise<void>>();
   readonly #stop = new AbortController();
   readonly #crashed = Promise.withResolvers<never>();
@@ -79,7 +87,14 @@ export class ReflectorSet {
     this.#options = options;
   }
 
-  /** The cache of this watch. Starts the watch unless it runs. */
+  /** Adds a watch with its own handlers, which starts and ends with `run`. Call this before `run`. */
+  add<T extends KubeObject>(watch: Watch, handlers: Handlers): Reflector<T> {
+    const reflector = new Reflector<T>({ ...this.#optionsFor(watch), ...handlers });
+    this.#fixed.push(reflector);
+    return reflector;
+  }
+
+  /** The cache of this watch, which reports to the set's handlers. Starts the watch unless it is running. */
   get(watch: Watch): Cache {
     const key = JSON.stringify(watch);
     const member = this.#members.get(key) ?? this.#start(watch);
@@ -98,11 +113,12 @@ export class ReflectorSet {
     this.#wanted = new Set();
   }
 
+  /** The caches that `get` started. */
   caches(): readonly Cache[] {
     return [...this.#members.values()];
   }
 
-  /** True while every reflector makes progress, even if the API fails. */
+  /** True while each of these caches makes progress, even if the API fails. */
   alive(): boolean {
     return [...this.#members.values()].every(({ heartbeat }) => heartbeat.overdue() === 0);
   }
@@ -112,6 +128,7 @@ export class ReflectorSet {
     const onAbort = (): void => this.#crashed.reject(signal.reason);
     signal.addEventListener("abort", onAbort, { once: true });
     if (signal.aborted) onAbort();
+    for (const reflector of this.#fixed) this.#launch(reflector, new NestedAbort(this.#stop.signal));
     try {
       await this.#crashed.promise;
     } finally {
@@ -130,19 +147,23 @@ export class ReflectorSet {
     );
   }
 
+  #optionsFor({
+    collection,
+    longLived = false,
+    metadataOnly = false,
+  }: Watch): Omit<ReflectorOptions, "onChange"> {
+    const { api, clock, maxAge, random } = this.#options;
+    const duration = longLived ? { maxAge: hour, watchDuration: () => hour } : { maxAge };
+    return { api, clock, random, collection, metadataOnly, ...duration };
+  }
+
   #start(watch: Watch): Member {
-    const { api, clock, random, onChange, onFailure, onRecovery } = this.#options;
-    const { collection, longLived = false, metadataOnly = false } = watch;
-    const maxAge = longLived ? hour : this.#options.maxAge;
-    const heartbeat = new Heartbeat(collection.kind, clock, maxAge + PageDeadline.longest);
+    const { clock, onChange, onFailure, onRecovery } = this.#options;
+    const { collection, longLived = false } = watch;
+    const options = this.#optionsFor(watch);
+    const heartbeat = new Heartbeat(collection.kind, clock, options.maxAge + PageDeadline.longest);
     const reflector = new Reflector<KubeObject>({
-      api,
-      clock,
-      random,
-      collection,
-      metadataOnly,
-      maxAge,
-      ...(longLived && { watchDuration: () => hour }),
+      ...options,
       heartbeat,
       onChange: (previousAge) => {
         member.refusals = undefined;
@@ -165,6 +186,11 @@ export class ReflectorSet {
     });
     const stop = new NestedAbort(this.#stop.signal);
     const member: Member = { watch, reflector, heartbeat, stop, refusals: undefined };
+    this.#launch(reflector, stop);
+    return member;
+  }
+
+  #launch(reflector: Pick<Reflector<KubeObject>, "run">, stop: NestedAbort): void {
     const running = reflector
       .run(stop.signal)
       .catch((error: unknown) => {
@@ -175,6 +201,5 @@ export class ReflectorSet {
         this.#running.delete(running);
       });
     this.#running.add(running);
-    return member;
   }
 }

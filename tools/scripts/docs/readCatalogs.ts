@@ -97,7 +97,7 @@ export async function readCatalogs(): Promise<readonly PageCatalog[]> {
     },
     {
       section: "Endpoints of the agent",
-      entries: await readEndpoints("agent/status/AgentHttpServer.ts"),
+      entries: await readEndpoints("lib/runtime/serving/ProbeServer.ts", "agent/status/AgentHttpServer.ts"),
     },
     {
       section: "Endpoints of the webhook",
