@@ -13,7 +13,7 @@ import { DiscoveryLog } from "./DiscoveryLog.ts";
 import { countBy, explainNobody, sampleOmissions } from "./plan/omissions.ts";
 import { planPeers } from "./plan/planPeers.ts";
 import { ReflectorSet } from "../../lib/kube/reflector/ReflectorSet.ts";
-import { Sources, type SourceSettings } from "./Sources.ts";
+import { Sources, type SourceSettings } from "./ClusterObserver.ts";
 
 /** Metrics of discovery. */
 export interface DiscoveryMetrics {

@@ -1,7 +1,7 @@
 import { type Revision, formatRevision } from "../../lib/contract/revision.ts";
 import { type WithholdReason, withholdReasons } from "../../lib/contract/status/statusCodes.ts";
 import { ApiError } from "../../lib/kube/ApiError.ts";
-import { StandAsideError } from "../../lib/kube/election/TenureEnd.ts";
+import { StandAsideError } from "../../lib/kube/election/TermEnd.ts";
 import { backoffDelay } from "../../lib/runtime/backoffDelay.ts";
 import type { Notifier } from "../../lib/runtime/Notifier.ts";
 import { runTasks } from "../../lib/runtime/runTasks.ts";

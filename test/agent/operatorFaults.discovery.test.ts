@@ -11,7 +11,7 @@ import { TroubledApi } from "../lab/TroubledApi.ts";
 import { VirtualClock } from "../lab/VirtualClock.ts";
 import { ApplierScene } from "./apply/ApplierScene.ts";
 import { objects } from "./discover/objects.ts";
-import { picture } from "./discover/picture.ts";
+import { picture } from "./discover/viewOf.ts";
 import { RunningDiscovery } from "./discover/RunningDiscovery.ts";
 import { makePeer } from "./publish/makePeer.ts";
 import { makeStored } from "./publish/makeStored.ts";

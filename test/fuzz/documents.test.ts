@@ -14,7 +14,7 @@ import type { Peer } from "../../lib/contract/Peer.ts";
 import { renderPeers } from "../../lib/contract/renderPeers.ts";
 import type { ConfigMap } from "../../lib/kube/KubeObject.ts";
 import { objects } from "../agent/discover/objects.ts";
-import { picture } from "../agent/discover/picture.ts";
+import { picture } from "../agent/discover/viewOf.ts";
 import { makePeer } from "../agent/publish/makePeer.ts";
 import { makeStored } from "../agent/publish/makeStored.ts";
 import { readRecording, recordedBody } from "../lab/fake-core/Recording.ts";

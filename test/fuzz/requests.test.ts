@@ -9,7 +9,7 @@ import { ApiError } from "../../lib/kube/ApiError.ts";
 import { decideElection } from "../../lib/kube/election/decideElection.ts";
 import { heldLease, type Lease, releasedLease } from "../../lib/kube/election/Lease.ts";
 import { observeLease } from "../../lib/kube/election/observeLease.ts";
-import { judgeTenure } from "../../lib/kube/election/Tenure.ts";
+import { judgeTenure } from "../../lib/kube/election/Term.ts";
 import { statusError } from "../../lib/kube/http/statusError.ts";
 import { readWatchLine } from "../../lib/kube/http/watchCollection.ts";
 import type { KubeObject, Secret } from "../../lib/kube/KubeObject.ts";

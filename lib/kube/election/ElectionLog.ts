@@ -1,7 +1,7 @@
 import type { Log } from "../../runtime/Log.ts";
 import { ApiError } from "../ApiError.ts";
 import type { ElectionDecision } from "./decideElection.ts";
-import { StandAsideError, type TenureEnd } from "./TenureEnd.ts";
+import { StandAsideError, type TenureEnd } from "./TermEnd.ts";
 
 type Taken = Extract<ElectionDecision, { readonly action: "take" }>["reason"] | "created";
 

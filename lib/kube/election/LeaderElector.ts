@@ -16,8 +16,8 @@ import type { Lease } from "./Lease.ts";
 import { LeaseClient } from "./LeaseClient.ts";
 import { followLease, observeLease } from "./observeLease.ts";
 import { Standby } from "./Standby.ts";
-import { Tenure } from "./Tenure.ts";
-import { type TenureEnd, TermBackoff } from "./TenureEnd.ts";
+import { Tenure } from "./Term.ts";
+import { type TenureEnd, TermBackoff } from "./TermEnd.ts";
 
 /** One term of leadership. */
 export interface ElectionTerm {

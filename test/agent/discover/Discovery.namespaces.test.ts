@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import type { TestContext } from "node:test";
-import type { SourceSettings } from "../../../agent/discover/Sources.ts";
+import type { SourceSettings } from "../../../agent/discover/ClusterObserver.ts";
 import type { NamespacesStatus } from "../../../lib/contract/status/AgentStatus.ts";
 import { ApiError } from "../../../lib/kube/ApiError.ts";
 import { TroubledApi } from "../../lab/TroubledApi.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, it, type TestContext } from "node:test";
 import { PeerSelection } from "../../../agent/apply/choose/PeerSelection.ts";
-import type { SourceSettings } from "../../../agent/discover/Sources.ts";
+import type { SourceSettings } from "../../../agent/discover/ClusterObserver.ts";
 import { isNamed } from "../../../lib/contract/Peer.ts";
 import { staticPeers, staticPeersName } from "../../../lib/contract/settings/staticPeers.ts";
 import { ApiError } from "../../../lib/kube/ApiError.ts";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import type { TestContext } from "node:test";
 import * as fc from "fast-check";
-import type { SourceSettings } from "../../../agent/discover/Sources.ts";
+import type { SourceSettings } from "../../../agent/discover/ClusterObserver.ts";
 import { ApiError } from "../../../lib/kube/ApiError.ts";
 import { TroubledApi } from "../../lab/TroubledApi.ts";
 import { VirtualClock } from "../../lab/VirtualClock.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, it, type TestContext } from "node:test";
-import type { SourceSettings } from "../../../agent/discover/Sources.ts";
+import type { SourceSettings } from "../../../agent/discover/ClusterObserver.ts";
 import { ApiError } from "../../../lib/kube/ApiError.ts";
 import type { ClusterPod, Service } from "../../../lib/kube/KubeObject.ts";
 import { planServices } from "../../../webhook/provision/plan/planServices.ts";

@@ -1,5 +1,5 @@
 import { Discovery } from "../../../agent/discover/Discovery.ts";
-import type { SourceSettings } from "../../../agent/discover/Sources.ts";
+import type { SourceSettings } from "../../../agent/discover/ClusterObserver.ts";
 import type { Log, LogFields } from "../../../lib/runtime/Log.ts";
 import type { KubeApi } from "../../../lib/kube/KubeApi.ts";
 import type { Clock } from "../../../lib/runtime/Clock.ts";

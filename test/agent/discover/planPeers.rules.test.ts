@@ -7,7 +7,7 @@ import { readStellarNode } from "../../../agent/discover/read/readStellarNode.ts
 import { parsePeerDocument } from "../../../lib/contract/parsePeerDocument.ts";
 import { renderPeers } from "../../../lib/contract/renderPeers.ts";
 import { objects } from "./objects.ts";
-import { picture } from "./picture.ts";
+import { picture } from "./viewOf.ts";
 
 const name = fc.constantFrom("a", "b", "c", "d");
 

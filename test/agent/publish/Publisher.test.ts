@@ -5,7 +5,7 @@ import { ApiError } from "../../../lib/kube/ApiError.ts";
 import type { Peer } from "../../../lib/contract/Peer.ts";
 import { PublicationRefusedError } from "../../../agent/publish/PublishingTerm.ts";
 import { Publisher } from "../../../agent/publish/Publisher.ts";
-import { StandAsideError } from "../../../lib/kube/election/TenureEnd.ts";
+import { StandAsideError } from "../../../lib/kube/election/TermEnd.ts";
 import type { ConfigMap } from "../../../lib/kube/KubeObject.ts";
 import { peersObjects } from "../../lab/peersObjects.ts";
 import { TroubledApi } from "../../lab/TroubledApi.ts";

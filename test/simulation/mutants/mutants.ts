@@ -222,7 +222,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: "a labeled pod without a StellarNode is not listed",
-    file: "agent/discover/Sources.ts",
+    file: "agent/discover/ClusterObserver.ts",
     find: "provisioned || isValidator(nodeType)",
     replace: "!provisioned && isValidator(nodeType)",
   },

@@ -8,7 +8,7 @@ import type { PeerView } from "../../../../agent/PeerView.ts";
 import { isNamed } from "../../../../lib/contract/Peer.ts";
 import { staticPeers } from "../../../../lib/contract/settings/staticPeers.ts";
 import { objects } from "../objects.ts";
-import { picture } from "../picture.ts";
+import { picture } from "../viewOf.ts";
 
 const { balancer, endpoint, node, slice } = objects;
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { objects } from "../objects.ts";
-import { picture } from "../picture.ts";
+import { picture } from "../viewOf.ts";
 
 const { endpoint, node, slice } = objects;
 

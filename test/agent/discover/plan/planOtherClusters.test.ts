@@ -4,7 +4,7 @@ import { objects } from "../objects.ts";
 import { planDialing } from "../../../../agent/apply/choose/planDialing.ts";
 import { parsePeerDocument } from "../../../../lib/contract/parsePeerDocument.ts";
 import { renderPeers } from "../../../../lib/contract/renderPeers.ts";
-import { picture } from "../picture.ts";
+import { picture } from "../viewOf.ts";
 
 const { endpoint, node, slice } = objects;
 

@@ -4,7 +4,7 @@ import { isNamed, type Peer } from "../../../../lib/contract/Peer.ts";
 import { renderPeers } from "../../../../lib/contract/renderPeers.ts";
 import { staticPeers } from "../../../../lib/contract/settings/staticPeers.ts";
 import { objects } from "../objects.ts";
-import { picture } from "../picture.ts";
+import { picture } from "../viewOf.ts";
 
 const { node, slice, endpoint } = objects;
 

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { afterEach, describe, it } from "node:test";
 import { ApiError } from "../../../../lib/kube/ApiError.ts";
 import type { Lease, LeaseSpec } from "../../../../lib/kube/election/Lease.ts";
-import { StandAsideError } from "../../../../lib/kube/election/TenureEnd.ts";
+import { StandAsideError } from "../../../../lib/kube/election/TermEnd.ts";
 import { Heartbeat } from "../../../../lib/runtime/Heartbeat.ts";
 import { peersObjects } from "../../../lab/peersObjects.ts";
 import { TroubledApi } from "../../../lab/TroubledApi.ts";

@@ -4,7 +4,7 @@ import type { Peer } from "../../../../lib/contract/Peer.ts";
 import type { ApiError } from "../../../../lib/kube/ApiError.ts";
 import type { Collection, KubeApi, WatchEvent, WatchOptions } from "../../../../lib/kube/KubeApi.ts";
 import type { EndpointSlice, KubeObject } from "../../../../lib/kube/KubeObject.ts";
-import { picture } from "../../../agent/discover/picture.ts";
+import { picture } from "../../../agent/discover/viewOf.ts";
 import { makeStored } from "../../../agent/publish/makeStored.ts";
 import { applyLink } from "../../../lab/applyLink.ts";
 import { type ApiCall, InterceptedApi, type MakeCall } from "../../../lab/InterceptedApi.ts";

@@ -7,7 +7,7 @@ import { ApiError } from "../ApiError.ts";
 import type { ElectionTiming } from "./electionTiming.ts";
 import type { Lease } from "./Lease.ts";
 import type { LeaseClient } from "./LeaseClient.ts";
-import { type TenureEnd, TermEndedError } from "./TenureEnd.ts";
+import { type TenureEnd, TermEndedError } from "./TermEnd.ts";
 
 type TenureVerdict =
   | { readonly kept: true; readonly lease: Lease }

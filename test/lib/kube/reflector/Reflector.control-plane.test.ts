@@ -1,14 +1,14 @@
 import assert from "node:assert/strict";
 import { describe, it, type TestContext } from "node:test";
-import { HttpKubeApi } from "../../../lib/kube/http/HttpKubeApi.ts";
-import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
-import { Reflector } from "../../../lib/kube/reflector/Reflector.ts";
-import { systemClock } from "../../../lib/runtime/Clock.ts";
-import { useControlPlane } from "../../control-plane/useControlPlane.ts";
-import { eventually, longPatience, patience } from "../../lab/eventually.ts";
-import { neverAborted } from "../../lab/neverAborted.ts";
-import { FaultyProxy } from "./http/FaultyProxy.ts";
-import type { Fault } from "./http/FaultyProxy.ts";
+import { HttpKubeApi } from "../../../../lib/kube/http/HttpKubeApi.ts";
+import type { KubeObject } from "../../../../lib/kube/KubeObject.ts";
+import { Reflector } from "../../../../lib/kube/reflector/Reflector.ts";
+import { systemClock } from "../../../../lib/runtime/Clock.ts";
+import { useControlPlane } from "../../../control-plane/useControlPlane.ts";
+import { eventually, longPatience, patience } from "../../../lab/eventually.ts";
+import { neverAborted } from "../../../lab/neverAborted.ts";
+import { FaultyProxy } from "../http/FaultyProxy.ts";
+import type { Fault } from "../http/FaultyProxy.ts";
 
 const control = await useControlPlane(import.meta.url);
 let scenes = 0;

@@ -1,15 +1,15 @@
 import assert from "node:assert/strict";
 import { afterEach, describe, it } from "node:test";
 import * as fc from "fast-check";
-import { ApiError } from "../../../lib/kube/ApiError.ts";
-import { microTime } from "../../../lib/kube/KubeObject.ts";
-import type { Lease, LeaseSpec } from "../../../lib/kube/election/Lease.ts";
-import { Heartbeat } from "../../../lib/runtime/Heartbeat.ts";
-import { peersObjects } from "../../lab/peersObjects.ts";
-import { type RecordedCall, TroubledApi } from "../../lab/TroubledApi.ts";
-import { VirtualClock } from "../../lab/VirtualClock.ts";
-import { Candidate } from "./election/Candidate.ts";
-import type { CandidateOptions } from "./election/Candidate.ts";
+import { ApiError } from "../../../../lib/kube/ApiError.ts";
+import { microTime } from "../../../../lib/kube/KubeObject.ts";
+import type { Lease, LeaseSpec } from "../../../../lib/kube/election/Lease.ts";
+import { Heartbeat } from "../../../../lib/runtime/Heartbeat.ts";
+import { peersObjects } from "../../../lab/peersObjects.ts";
+import { type RecordedCall, TroubledApi } from "../../../lab/TroubledApi.ts";
+import { VirtualClock } from "../../../lab/VirtualClock.ts";
+import { Candidate } from "./Candidate.ts";
+import type { CandidateOptions } from "./Candidate.ts";
 
 const minute = 60_000;
 let clock = new VirtualClock();
