@@ -13,13 +13,14 @@ import type { ApplyMetrics } from "./apply/ApplyMetrics.ts";
 import { PeerSelection } from "./apply/choose/PeerSelection.ts";
 import type { CoreApi } from "./core/CoreApi.ts";
 import type { PeerProbe } from "./core/PeerProbe.ts";
-import { Discovery, type DiscoveryMetrics } from "./discover/Discovery.ts";
+import { Discovery } from "./discover/Discovery.ts";
+import type { DiscoveryMetrics } from "./discover/DiscoveryMetrics.ts";
 import { Election } from "./Election.ts";
 import { MountedList, type MountedMetrics } from "./files/MountedList.ts";
-import type { DirectoryAccess } from "./files/readMountedFiles.ts";
+import type { DirectoryAccess } from "./files/DirectoryAccess.ts";
 import { PodEvents } from "./PodEvents.ts";
 import { Publisher } from "./publish/Publisher.ts";
-import type { PublishMetrics } from "./publish/PublisherLog.ts";
+import type { PublishMetrics } from "./publish/PublishMetrics.ts";
 import { type DeprecatedStatus, withDeprecatedFields } from "./status/deprecated.ts";
 
 export interface AgentMetricsSinks {

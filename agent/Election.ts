@@ -49,7 +49,7 @@ export class Election {
     this.#elector = new LeaderElector({
       ...options,
       lease: { namespace: settings.peersNamespace, name: settings.peersLease },
-      stands: () => this.#isCandidate,
+      isCandidate: () => this.#isCandidate,
       onChange: ({ role }) => onLeading(role === "leading"),
     });
   }

@@ -1,7 +1,7 @@
 import { agentVariables } from "../lib/contract/settings/agentVariables.ts";
 import { readSettings, type SettingsOf } from "../lib/contract/settings/readSettings.ts";
 import { staticPeers } from "../lib/contract/settings/staticPeers.ts";
-import { ConfigurationError } from "../lib/runtime/exitCodes.ts";
+import { ConfigurationError } from "../lib/runtime/ConfigurationError.ts";
 
 /** The agent's settings, checked and complete; durations in milliseconds. */
 export type AgentSettings = SettingsOf<typeof agentVariables>;

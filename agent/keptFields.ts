@@ -1,7 +1,7 @@
 import { annotations, labels } from "../lib/contract/names.ts";
 import { readRecord } from "../lib/contract/readFields.ts";
 import { isPortLabel } from "../lib/contract/validatorServices.ts";
-import { type FieldTree, type KeptFields, keptMetadata } from "../lib/kube/ObjectFilter.ts";
+import { type FieldTree, type KeptFields, keptMetadata } from "../lib/kube/keepFields.ts";
 
 function each(names: readonly string[]): FieldTree {
   return Object.fromEntries(names.map((name) => [name, true]));

@@ -1,6 +1,6 @@
 import { existsSync, realpathSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { version } from "../lib/runtime/runProgram.ts";
+import { version } from "../lib/runtime/version.ts";
 import type { Command } from "./Command.ts";
 import { CommandError } from "./CommandError.ts";
 import { home } from "./home.ts";

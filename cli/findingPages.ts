@@ -1,4 +1,4 @@
-import { version } from "../lib/runtime/runProgram.ts";
+import { version } from "../lib/runtime/version.ts";
 import { skipReasons } from "../webhook/inject/InjectionDecision.ts";
 import type { FindingCode } from "./findingCodes.ts";
 import { home } from "./home.ts";

@@ -1,6 +1,7 @@
 import { ApiError } from "../lib/kube/ApiError.ts";
-import { ConfigurationError, exitCodes } from "../lib/runtime/exitCodes.ts";
-import { version } from "../lib/runtime/runProgram.ts";
+import { exitCodes } from "../lib/runtime/exitCodes.ts";
+import { ConfigurationError } from "../lib/runtime/ConfigurationError.ts";
+import { version } from "../lib/runtime/version.ts";
 import type { Command } from "./Command.ts";
 import { bugReportCommand } from "./bug-report/bugReportCommand.ts";
 import { chartCommand } from "./chartCommand.ts";

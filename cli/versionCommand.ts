@@ -1,6 +1,6 @@
 import { annotations, labels } from "../lib/contract/names.ts";
 import type { KubeObject } from "../lib/kube/KubeObject.ts";
-import { version } from "../lib/runtime/runProgram.ts";
+import { version } from "../lib/runtime/version.ts";
 import { observe } from "./cluster/observe.ts";
 import { observeInstallations } from "./cluster/observeInstallations.ts";
 import { type ClusterApi, clusterHelp, clusterOptions, openCluster } from "./cluster/openCluster.ts";

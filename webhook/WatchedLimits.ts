@@ -116,7 +116,7 @@ export class WatchedLimits {
       this.#caches.get({ collection }),
     );
     this.#needed = [this.#ranges, ...(isBlind ? [] : [namespaces]), ...own];
-    this.#ready ||= this.#needed.every((cache) => isSynced(cache) || cache.refusals !== undefined);
+    this.#ready ||= this.#needed.every((cache) => isSynced(cache) || cache.errorStreak !== undefined);
     this.#caches.prune(own.every(isSynced));
   }
 }

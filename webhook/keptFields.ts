@@ -1,6 +1,6 @@
 import { annotations, labels, prefix } from "../lib/contract/names.ts";
 import type { ConfigMap } from "../lib/kube/KubeObject.ts";
-import { type FieldTree, type KeptFields, keptMetadata } from "../lib/kube/ObjectFilter.ts";
+import { type FieldTree, type KeptFields, keptMetadata } from "../lib/kube/keepFields.ts";
 import { keepAgentVariables } from "./inject/changedSettings.ts";
 import { omittedAnnotationBytes } from "./inject/planInjection.ts";
 import { reduceCopy } from "./provision/plan/list/ListCopy.ts";

@@ -14,7 +14,7 @@ import {
   port,
   text,
 } from "../lib/contract/settings/settingKinds.ts";
-import { ConfigurationError } from "../lib/runtime/exitCodes.ts";
+import { ConfigurationError } from "../lib/runtime/ConfigurationError.ts";
 import { findConflicts, type InjectionSettings, injectionVariables } from "./inject/injectionSettings.ts";
 
 const hostNames = listOf(

@@ -1,7 +1,7 @@
 import { type IncomingMessage, request } from "node:http";
 import type { CoreInfo } from "../../lib/contract/status/AgentStatus.ts";
 import type { Clock } from "../../lib/runtime/Clock.ts";
-import { AnswerTooLargeError } from "../../lib/runtime/JsonValueCounter.ts";
+import { AnswerTooLargeError } from "../../lib/runtime/AnswerTooLargeError.ts";
 import { DeadlineError, withDeadline } from "../../lib/runtime/withDeadline.ts";
 import type { CoreApi, CoreFailure, CorePeers, CoreResult } from "./CoreApi.ts";
 import { type CoreAnswer, coreFailure, readConfigReload, readConnect, readDropPeer } from "./readAnswer.ts";

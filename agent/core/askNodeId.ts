@@ -2,7 +2,7 @@ import { createHash, generateKeyPairSync, randomBytes, sign } from "node:crypto"
 import { once } from "node:events";
 import { type Socket, connect } from "node:net";
 import { systemClock } from "../../lib/runtime/Clock.ts";
-import { OperationalError } from "../../lib/runtime/exitCodes.ts";
+import { OperationalError } from "../../lib/runtime/OperationalError.ts";
 import { encodeStrkey } from "./strkey.ts";
 
 /** MessageType and EnvelopeType, in Stellar-overlay.x and Stellar-ledger-entries.x. */

@@ -5,7 +5,7 @@ import type { ApiError } from "../../lib/kube/ApiError.ts";
 import type { KubeObject } from "../../lib/kube/KubeObject.ts";
 import type { Clock } from "../../lib/runtime/Clock.ts";
 import type { AgentSettings } from "../agentSettings.ts";
-import { type CountedNamespaces, explainExclusion } from "./plan/omissions.ts";
+import { type CountedNamespaces, explainExclusion } from "./plan/CountedNamespaces.ts";
 import type { Observation } from "./plan/planPeers.ts";
 import { isValidator } from "./plan/planStellarNode.ts";
 import { isExternal } from "./plan/resolveAdvertisedAddress.ts";
@@ -151,7 +151,7 @@ export class Sources {
       discoverySource === "endpointslices" ? undefined : this.#caches.get(watches.stellarNodes);
     const nodes = nodeCache ? this.#nodes(nodeCache) : [];
     const { all, isSelected } = this.#sliceCaches();
-    const isReadable = all.every((cache) => isSynced(cache) && cache.refusals === undefined);
+    const isReadable = all.every((cache) => isSynced(cache) && cache.errorStreak === undefined);
     this.#readableSince = isReadable ? Math.min(this.#readableSince, this.#clock.monotonic()) : Infinity;
     // Until the provisioner has granted the agent's rights, further requests would be refused, too.
     if (!all.every(isSynced)) return undefined;
@@ -218,11 +218,11 @@ export class Sources {
 
   /** Undefined until known: one may be suspended. Errors other than 404 never change the answer. */
   #nodes(cache: Cache): readonly ObservedNode[] | undefined {
-    const { reflector, refusals } = cache;
-    const isMissing = refusals?.status === 404 && this.#settings.discoverySource === "auto";
-    if (isMissing && (!reflector.synced() || refusals.last - refusals.first > goneAfter))
+    const { reflector, errorStreak } = cache;
+    const isMissing = errorStreak?.status === 404 && this.#settings.discoverySource === "auto";
+    if (isMissing && (!reflector.synced() || errorStreak.last - errorStreak.first > goneAfter))
       this.#nodesServed = false;
-    else if (reflector.synced() && (refusals === undefined || this.#nodesServed === undefined))
+    else if (reflector.synced() && (errorStreak === undefined || this.#nodesServed === undefined))
       this.#nodesServed = true;
     if (this.#nodesServed === undefined) return undefined;
     return this.#nodesServed ? nodesIn(cache) : [];
@@ -257,11 +257,11 @@ export class Sources {
 
   /** True from steady 403s, while slices could be read, until a request succeeds. */
   #isForbidden(cache: Cache): boolean {
-    const { refusals } = cache;
-    if (!refusals) this.#forbidden.delete(cache);
+    const { errorStreak } = cache;
+    if (!errorStreak) this.#forbidden.delete(cache);
     else if (
-      refusals.status === 403 &&
-      refusals.last - Math.max(refusals.first, this.#readableSince) > forbiddenAfter
+      errorStreak.status === 403 &&
+      errorStreak.last - Math.max(errorStreak.first, this.#readableSince) > forbiddenAfter
     )
       this.#forbidden.add(cache);
     return this.#forbidden.has(cache);

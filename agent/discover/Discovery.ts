@@ -10,24 +10,11 @@ import type { Random } from "../../lib/runtime/Random.ts";
 import { runTasks } from "../../lib/runtime/runTasks.ts";
 import { isSamePeerView, type PeerView, type PeerViewReader } from "../PeerView.ts";
 import { DiscoveryLog } from "./DiscoveryLog.ts";
+import type { DiscoveryMetrics } from "./DiscoveryMetrics.ts";
 import { countBy, explainNobody, sampleOmissions } from "./plan/omissions.ts";
 import { planPeers } from "./plan/planPeers.ts";
 import { ReflectorSet } from "../../lib/kube/reflector/ReflectorSet.ts";
 import { Sources, type SourceSettings } from "./ClusterObserver.ts";
-
-/** Metrics of discovery. */
-export interface DiscoveryMetrics {
-  /** A new picture: peers by network, and omitted validators by reason. */
-  pictured(peersByNetwork: ReadonlyMap<string, number>, omissionsByReason: ReadonlyMap<string, number>): void;
-  /** Milliseconds since the picture last matched the API, reported at each check; infinite without a picture. */
-  aged(milliseconds: number): void;
-  /** The peers of the picture changed. */
-  changed(): void;
-  /** Requests for `kind` started to fail, or work again. */
-  failing(kind: string, failing: boolean): void;
-  /** Discovery now uses this source. */
-  sourced(source: "stellarnodes" | "endpointslices"): void;
-}
 
 interface DiscoveryOptions {
   readonly api: KubeApi;
@@ -204,7 +191,7 @@ export class Discovery implements PeerViewReader {
     const hash = hashPeers(renderPeersJson(picture.peers));
     this.#picture = picture;
     this.#provenAt = undefined;
-    metrics.pictured(
+    metrics.viewUpdated(
       countBy(picture.peers, (peer) => peer.network),
       countBy(picture.omissions, (omission) => omission.reason),
     );
@@ -222,7 +209,7 @@ export class Discovery implements PeerViewReader {
     const source = this.#sources.source();
     if (source === undefined || source === this.#source) return;
     this.#source = source;
-    this.#options.metrics.sourced(source);
+    this.#options.metrics.sourceChanged(source);
     this.#log.source(source, this.#options.settings.discoverySource === "auto");
   }
 

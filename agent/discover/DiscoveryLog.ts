@@ -2,7 +2,7 @@ import type { Omission, SourceName } from "../../lib/contract/status/AgentStatus
 import type { Peer } from "../../lib/contract/Peer.ts";
 import type { ApiError } from "../../lib/kube/ApiError.ts";
 import type { Log } from "../../lib/runtime/Log.ts";
-import type { CountedNamespaces } from "./plan/omissions.ts";
+import type { CountedNamespaces } from "./plan/CountedNamespaces.ts";
 import type { ChartPeers } from "./StaticPeerSource.ts";
 
 interface PeerChange {

@@ -8,7 +8,8 @@ import type { Heartbeat } from "../../lib/runtime/Heartbeat.ts";
 import type { Log } from "../../lib/runtime/Log.ts";
 import { Notifier } from "../../lib/runtime/Notifier.ts";
 import type { PodEvents } from "../PodEvents.ts";
-import { type DirectoryAccess, fileSystemAccess, type MountedFiles } from "./readMountedFiles.ts";
+import type { MountedFiles } from "./readMountedFiles.ts";
+import { type DirectoryAccess, fileSystemAccess } from "./DirectoryAccess.ts";
 
 /** A valid mounted list. */
 export interface MountedDocument {

@@ -2,7 +2,8 @@ import type { PublisherStatus } from "../../lib/contract/status/AgentStatus.ts";
 import type { ElectionTerm } from "../../lib/kube/election/LeaderElector.ts";
 import { Notifier } from "../../lib/runtime/Notifier.ts";
 import { ConfigMapClient } from "./ConfigMapClient.ts";
-import { PublisherLog, type PublisherStatusChange } from "./PublisherLog.ts";
+import { PublisherLog } from "./PublisherLog.ts";
+import type { PublisherStatusChange } from "./PublisherStatusChange.ts";
 import type { PublisherOptions, TermMemory } from "./PublisherOptions.ts";
 import { PublishingTerm } from "./PublishingTerm.ts";
 
@@ -29,7 +30,7 @@ export class Publisher {
   }
 
   /**
-   * Publishes until the signal aborts, then resolves. Rejects with a StandAsideError if the server has refused the list
+   * Publishes until the signal aborts, then resolves. Rejects with a StepDownError if the server has refused the list
    * for a minute, or this agent has seen too little for two: the caller should then step down for the time given in the
    * error.
    */

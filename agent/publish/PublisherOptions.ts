@@ -6,7 +6,7 @@ import type { Random } from "../../lib/runtime/Random.ts";
 import type { PeerProbe } from "../core/PeerProbe.ts";
 import type { PeerViewReader } from "../PeerView.ts";
 import type { PodEvents } from "../PodEvents.ts";
-import type { PublishMetrics } from "./PublisherLog.ts";
+import type { PublishMetrics } from "./PublishMetrics.ts";
 
 export interface PublisherOptions {
   readonly api: KubeApi;

@@ -1,7 +1,7 @@
 import { type Revision, formatRevision } from "../../lib/contract/revision.ts";
 import { type WithholdReason, withholdReasons } from "../../lib/contract/status/statusCodes.ts";
 import { ApiError } from "../../lib/kube/ApiError.ts";
-import { StandAsideError } from "../../lib/kube/election/TermEnd.ts";
+import { StepDownError } from "../../lib/kube/election/StepDownError.ts";
 import { backoffDelay } from "../../lib/runtime/backoffDelay.ts";
 import type { Notifier } from "../../lib/runtime/Notifier.ts";
 import { runTasks } from "../../lib/runtime/runTasks.ts";
@@ -10,13 +10,14 @@ import { freshFor } from "../PeerView.ts";
 import type { ConfigMapClient } from "./ConfigMapClient.ts";
 import { NetworkNames } from "./NetworkNames.ts";
 import { type PublicationPlan, type ShrinkLook, planPublication, spacingAfter } from "./planPublication.ts";
-import type { PublisherLog, PublisherStatusChange } from "./PublisherLog.ts";
+import type { PublisherLog } from "./PublisherLog.ts";
+import type { PublisherStatusChange } from "./PublisherStatusChange.ts";
 import type { PublisherOptions, TermMemory } from "./PublisherOptions.ts";
 import type { StoredDocument } from "./readStoredDocument.ts";
 import { StoredList } from "./StoredList.ts";
 
 /** The API server keeps refusing the list (`cause` is the ApiError). Another candidate may have the missing rights. */
-export class PublicationRefusedError extends StandAsideError {
+export class PublicationRefusedError extends StepDownError {
   override readonly name = "PublicationRefusedError";
 }
 
@@ -94,7 +95,7 @@ export class PublishingTerm {
   }
 
   /**
-   * Runs until the signal aborts. Rejects with a StandAsideError if this agent can't publish and another one might: the
+   * Runs until the signal aborts. Rejects with a StepDownError if this agent can't publish and another one might: the
    * server keeps refusing its writes (PublicationRefusedError) or its reads.
    */
   async run(signal: AbortSignal): Promise<void> {
@@ -184,7 +185,7 @@ export class PublishingTerm {
     const now = this.#options.publisher.clock.monotonic();
     this.#blindSince ??= now;
     if (now - this.#blindSince >= blindPatience)
-      throw new StandAsideError("this agent can't read what it has to publish", blindAside);
+      throw new StepDownError("this agent can't read what it has to publish", blindAside);
   }
 
   #missing(): string {

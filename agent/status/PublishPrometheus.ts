@@ -1,4 +1,4 @@
-import type { PublishMetrics } from "../publish/PublisherLog.ts";
+import type { PublishMetrics } from "../publish/PublishMetrics.ts";
 import { MetricSet } from "./MetricSet.ts";
 
 /** Prometheus metrics for publishing. */

@@ -4,7 +4,7 @@ import { ApiError } from "../../lib/kube/ApiError.ts";
 import { resourcePath } from "../../lib/kube/http/resourcePath.ts";
 import type { KubeObject } from "../../lib/kube/KubeObject.ts";
 import { systemClock } from "../../lib/runtime/Clock.ts";
-import { version } from "../../lib/runtime/runProgram.ts";
+import { version } from "../../lib/runtime/version.ts";
 import { observe, type Observed } from "../cluster/observe.ts";
 import { type ClusterApi, clusterHelp, clusterOptions, openCluster } from "../cluster/openCluster.ts";
 import { type ClusterEvent, eventTime } from "../cluster/podEvents.ts";

@@ -11,7 +11,7 @@ import type { CallOptions, Collection, KubeList, ListOptions } from "../../lib/k
 import type { KubeConnection } from "../../lib/kube/KubeConnection.ts";
 import type { KubeObject } from "../../lib/kube/KubeObject.ts";
 import { type Clock, systemClock } from "../../lib/runtime/Clock.ts";
-import { version } from "../../lib/runtime/runProgram.ts";
+import { version } from "../../lib/runtime/version.ts";
 import { withDeadline } from "../../lib/runtime/withDeadline.ts";
 import { forwardPort, type PodPort } from "./forwardPort.ts";
 import type { ClusterAccess } from "./readKubeconfig.ts";

@@ -6,7 +6,7 @@ import { readList, readRecord, readText } from "../../lib/contract/readFields.ts
 import { KubeConfig, type User } from "../../lib/kube/clientNode.ts";
 import type { KubeCredentials } from "../../lib/kube/KubeConnection.ts";
 import { loadKubeconfigFile } from "../../lib/kube/loadKubeConnection.ts";
-import { ConfigurationError } from "../../lib/runtime/exitCodes.ts";
+import { ConfigurationError } from "../../lib/runtime/ConfigurationError.ts";
 import type { Terminal } from "../Terminal.ts";
 import type { ExecConfig } from "./ExecPlugin.ts";
 

@@ -2,7 +2,7 @@ import { KubeConfig, type User } from "../../lib/kube/clientNode.ts";
 import { readRecord, readText } from "../../lib/contract/readFields.ts";
 import type { KubeConnection } from "../../lib/kube/KubeConnection.ts";
 import { systemClock } from "../../lib/runtime/Clock.ts";
-import { ConfigurationError } from "../../lib/runtime/exitCodes.ts";
+import { ConfigurationError } from "../../lib/runtime/ConfigurationError.ts";
 import type { Terminal } from "../Terminal.ts";
 import { chooseProxy } from "./chooseProxy.ts";
 import { connectWith } from "./connectWith.ts";

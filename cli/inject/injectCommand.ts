@@ -1,6 +1,6 @@
 import { settingsByVariable } from "../../lib/contract/settings/readSettings.ts";
-import { ConfigurationError } from "../../lib/runtime/exitCodes.ts";
-import { version } from "../../lib/runtime/runProgram.ts";
+import { ConfigurationError } from "../../lib/runtime/ConfigurationError.ts";
+import { version } from "../../lib/runtime/version.ts";
 import {
   type InjectionSettings,
   injectionVariables,

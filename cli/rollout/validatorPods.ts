@@ -1,6 +1,7 @@
 import { labels } from "../../lib/contract/names.ts";
 import type { ClusterPod } from "../../lib/kube/KubeObject.ts";
-import { type DroppedObject, keptMetadata } from "../../lib/kube/ObjectFilter.ts";
+import type { DroppedObject } from "../../lib/kube/ObjectFilter.ts";
+import { keptMetadata } from "../../lib/kube/keepFields.ts";
 import { hasCompleted, isValidator, type Pod } from "../../webhook/inject/Pod.ts";
 import { CommandError } from "../CommandError.ts";
 import type { RolloutContext } from "./RolloutApi.ts";

@@ -1,6 +1,6 @@
 import { prefix } from "../../lib/contract/names.ts";
 import { readList, readRecord } from "../../lib/contract/readFields.ts";
-import { type KeptKind, keptMetadata } from "../../lib/kube/ObjectFilter.ts";
+import { type KeptKind, keptMetadata } from "../../lib/kube/keepFields.ts";
 import { keepAgentVariables } from "../../webhook/inject/changedSettings.ts";
 
 function keepOwnAnnotations(value: unknown): unknown {

@@ -1,5 +1,5 @@
 import type { V1StatusCause } from "@kubernetes/client-node";
-import { OperationalError } from "../runtime/exitCodes.ts";
+import { OperationalError } from "../runtime/OperationalError.ts";
 import type { Wire } from "./KubeObject.ts";
 
 interface ApiErrorInit {

@@ -1,6 +1,7 @@
 import type { ApiError } from "./ApiError.ts";
 import type { KubeObject } from "./KubeObject.ts";
-import type { DroppedObject, KeptKind } from "./ObjectFilter.ts";
+import type { DroppedObject } from "./ObjectFilter.ts";
+import type { KeptKind } from "./keepFields.ts";
 
 /** The address of one object. Without a namespace, the object is cluster-scoped. */
 export interface ObjectReference {

@@ -1,7 +1,7 @@
 import type { Agent, RequestOptions } from "node:https";
 import type { KubeConfig } from "./clientNode.ts";
 import type { Clock } from "../runtime/Clock.ts";
-import { ConfigurationError } from "../runtime/exitCodes.ts";
+import { ConfigurationError } from "../runtime/ConfigurationError.ts";
 import type { KubeConnection, KubeCredentials } from "./KubeConnection.ts";
 
 /** Milliseconds for which credentials are cached: half of the minute that a rotated token may go unnoticed. */

@@ -4,7 +4,7 @@ import { isIPv6 } from "node:net";
 import { dirname, join } from "node:path";
 import { type Cluster, KubeConfig, makeAbsolutePath } from "./clientNode.ts";
 import type { Clock } from "../runtime/Clock.ts";
-import { ConfigurationError } from "../runtime/exitCodes.ts";
+import { ConfigurationError } from "../runtime/ConfigurationError.ts";
 import { KubeConfigConnection } from "./KubeConfigConnection.ts";
 import type { KubeConnection } from "./KubeConnection.ts";
 

@@ -1,10 +1,3 @@
-import { OperationalError } from "./exitCodes.ts";
-
-/** An answer or a watch event exceeds its limit of bytes or JSON values. */
-export class AnswerTooLargeError extends OperationalError {
-  override readonly name = "AnswerTooLargeError";
-}
-
 const quote = 0x22;
 
 const backslash = 0x5c;

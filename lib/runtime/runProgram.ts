@@ -1,11 +1,6 @@
-import { ConfigurationError, exitCodes } from "./exitCodes.ts";
+import { exitCodes } from "./exitCodes.ts";
+import { ConfigurationError } from "./ConfigurationError.ts";
 import type { Log } from "./Log.ts";
-
-/** Set by the build, from package.json. */
-declare const BUILD_VERSION: string | undefined;
-
-/** This program's version; `0.0.0-source` if it runs from source. */
-export const version: string = typeof BUILD_VERSION === "string" ? BUILD_VERSION : "0.0.0-source";
 
 /** The parts of `process` that a program uses. */
 export interface Host {

@@ -1,5 +1,5 @@
 import type { Clock } from "./Clock.ts";
-import { OperationalError } from "./exitCodes.ts";
+import { OperationalError } from "./OperationalError.ts";
 
 /** A call was not answered in time. */
 export class DeadlineError extends OperationalError {

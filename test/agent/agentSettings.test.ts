@@ -4,7 +4,7 @@ import * as fc from "fast-check";
 import { parseAgentSettings } from "../../agent/agentSettings.ts";
 import { agentVariables } from "../../lib/contract/settings/agentVariables.ts";
 import { settingsByVariable } from "../../lib/contract/settings/readSettings.ts";
-import { ConfigurationError } from "../../lib/runtime/exitCodes.ts";
+import { ConfigurationError } from "../../lib/runtime/ConfigurationError.ts";
 
 const variables = Object.keys(settingsByVariable(agentVariables));
 

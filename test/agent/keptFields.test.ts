@@ -4,7 +4,7 @@ import { readEndpointSlice } from "../../agent/discover/read/readEndpointSlice.t
 import { readLoadBalancer } from "../../agent/discover/read/readLoadBalancer.ts";
 import { readStellarNode } from "../../agent/discover/read/readStellarNode.ts";
 import { keptFields } from "../../agent/keptFields.ts";
-import { keepFields } from "../../lib/kube/ObjectFilter.ts";
+import { keepFields } from "../../lib/kube/keepFields.ts";
 import { isKept } from "../lib/kube/isKept.ts";
 import { recordReads } from "../lib/kube/recordReads.ts";
 

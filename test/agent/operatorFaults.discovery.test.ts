@@ -11,7 +11,7 @@ import { TroubledApi } from "../lab/TroubledApi.ts";
 import { VirtualClock } from "../lab/VirtualClock.ts";
 import { ApplierScene } from "./apply/ApplierScene.ts";
 import { objects } from "./discover/objects.ts";
-import { picture } from "./discover/viewOf.ts";
+import { viewOf } from "./discover/viewOf.ts";
 import { RunningDiscovery } from "./discover/RunningDiscovery.ts";
 import { makePeer } from "./publish/makePeer.ts";
 import { makeStored } from "./publish/makeStored.ts";
@@ -53,7 +53,7 @@ describe("faults of the operator's own discovery, in discovery", () => {
   it("1: the agent uses the Service NAME that exists, not NAME-service", () => {
     const impostor = slice("v-service", [endpoint("10.9.9.9")]);
     const real = slice("v", [endpoint("10.0.0.1", { pod: "v-0" })]);
-    const { peers } = picture({ nodes: [node("v")], slices: [impostor, real] });
+    const { peers } = viewOf({ nodes: [node("v")], slices: [impostor, real] });
     assert.deepEqual(
       peers.map((peer) => peer.peerString),
       ["10.0.0.1:11625"],
@@ -71,7 +71,7 @@ describe("faults of the operator's own discovery, in discovery", () => {
   });
 
   it("5: the address is the pod's, as in Core's /peers, so a connected peer is not dialed again", async () => {
-    const { peers } = picture(validators(3));
+    const { peers } = viewOf(validators(3));
     const scene = await new ApplierScene({ validators: 3 }).startHealthy();
     scene.publish(peers).run();
     await scene.clock.advance(120_000);
@@ -86,7 +86,7 @@ describe("faults of the operator's own discovery, in discovery", () => {
       slice("m", [endpoint("10.0.9.1")], { namespace: "validators" }),
     ];
     const { nodes, slices } = validators(3);
-    const { peers } = picture({ nodes: [...nodes, stranger[0]], slices: [...slices, stranger[1]] });
+    const { peers } = viewOf({ nodes: [...nodes, stranger[0]], slices: [...slices, stranger[1]] });
     const files = renderPeers(peers);
     assert.equal(files["peers.mainnet.txt"], "10.0.9.1:11625\n");
     assert.doesNotMatch(files["peers.testnet.txt"] ?? "", /10\.0\.9\.1/);
@@ -101,8 +101,8 @@ describe("faults of the operator's own discovery, in discovery", () => {
 
   it("8: the list is sorted by namespace and name, so another order of the API causes no write", () => {
     const { nodes, slices } = validators(12);
-    const forward = picture({ nodes, slices }).peers;
-    const backward = picture({ nodes: nodes.toReversed(), slices: slices.toReversed() }).peers;
+    const forward = viewOf({ nodes, slices }).peers;
+    const backward = viewOf({ nodes: nodes.toReversed(), slices: slices.toReversed() }).peers;
     assert.deepEqual(renderPeers(backward), renderPeers(forward));
     const stored = readStoredDocument(makeStored(forward, "3.1"));
     assert.equal(planFirst(stored, backward).action, "nothing");
@@ -129,7 +129,7 @@ describe("faults of the operator's own discovery, in discovery", () => {
     const four = slice("v", [endpoint("10.0.0.1", { pod: "v-0" })], { name: "v-zfour" });
     const name = slice("v", [endpoint("v.example.com")], { addressType: "FQDN" });
     const of = (...slices: readonly unknown[]): readonly string[] => {
-      const { peers, omissions } = picture({ nodes: [node("v")], slices });
+      const { peers, omissions } = viewOf({ nodes: [node("v")], slices });
       return [...peers.map((peer) => peer.peerString), ...omissions.map((omission) => omission.reason)];
     };
     assert.deepEqual(of(six, four), ["10.0.0.1:11625"]);
@@ -140,13 +140,13 @@ describe("faults of the operator's own discovery, in discovery", () => {
   it("13: a cluster without IPv4 is named as the reason for an empty list", () => {
     const six = (name: string) =>
       slice(name, [endpoint("fd00::1", { pod: `${name}-0` })], { addressType: "IPv6" });
-    const pictured = picture({ nodes: [node("v"), node("w")], slices: [six("v"), six("w")] });
+    const pictured = viewOf({ nodes: [node("v"), node("w")], slices: [six("v"), six("w")] });
     assert.match(explainNobody(pictured) ?? "", /^ipv6-only: none of 2 validators can be listed/);
-    const mixed = picture({
+    const mixed = viewOf({
       nodes: [node("v"), node("w")],
       slices: [six("v"), slice("w", [endpoint("10.0.0.1")])],
     });
     assert.equal(explainNobody(mixed), undefined);
-    assert.equal(explainNobody(picture({ nodes: [node("v")], slices: [] })), undefined);
+    assert.equal(explainNobody(viewOf({ nodes: [node("v")], slices: [] })), undefined);
   });
 });

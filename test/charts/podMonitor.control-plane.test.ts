@@ -114,7 +114,7 @@ function testPodMonitor({ rules, podMonitor: monitor }: Monitoring): void {
     it(`lets a pod raise each alert about agents once, whatever labels it invents (endpoint ${index})`, async (t) => {
       const { discovery, publish, apply, registry } = agent(false);
       discovery.failing("StellarNode", true);
-      discovery.pictured(new Map(), new Map([["list-full", 1]]));
+      discovery.viewUpdated(new Map(), new Map([["list-full", 1]]));
       publish.withholding("shrinking");
       apply.listRefused("schema");
       const problems = {
@@ -156,7 +156,7 @@ function testPodMonitor({ rules, podMonitor: monitor }: Monitoring): void {
     metrics.network("n".repeat(63));
     const networks = Array.from({ length: 200 }, (_, index) => [`network-${index}`, 1] as const);
     const omissions = Object.keys(omissionReasons).map((reason) => [reason, 1] as const);
-    discovery.pictured(new Map(networks), new Map(omissions));
+    discovery.viewUpdated(new Map(networks), new Map(omissions));
     for (const reason of Object.keys(withholdReasons) as (keyof typeof withholdReasons)[])
       publish.withheld(reason);
     for (const verb of ["get", "list", "watch", "create", "update", "patch"])

@@ -14,7 +14,7 @@ import type { Peer } from "../../lib/contract/Peer.ts";
 import { renderPeers } from "../../lib/contract/renderPeers.ts";
 import type { ConfigMap } from "../../lib/kube/KubeObject.ts";
 import { objects } from "../agent/discover/objects.ts";
-import { picture } from "../agent/discover/viewOf.ts";
+import { viewOf } from "../agent/discover/viewOf.ts";
 import { makePeer } from "../agent/publish/makePeer.ts";
 import { makeStored } from "../agent/publish/makeStored.ts";
 import { readRecording, recordedBody } from "../lab/fake-core/Recording.ts";
@@ -120,7 +120,7 @@ describe("documents that come from outside, drawn and mutated", () => {
       readonly nodes?: readonly unknown[];
       readonly slices: readonly unknown[];
     }): void => {
-      const read = parsePeerDocument({ ...renderPeers(picture(observed).peers), revision: "1.1" });
+      const read = parsePeerDocument({ ...renderPeers(viewOf(observed).peers), revision: "1.1" });
       assert.ok(read.ok, read.ok ? "" : read.detail);
     };
     fuzz(

@@ -9,11 +9,11 @@ import { ApiError } from "../../lib/kube/ApiError.ts";
 import { decideElection } from "../../lib/kube/election/decideElection.ts";
 import { heldLease, type Lease, releasedLease } from "../../lib/kube/election/Lease.ts";
 import { observeLease } from "../../lib/kube/election/observeLease.ts";
-import { judgeTenure } from "../../lib/kube/election/Term.ts";
+import { checkOwnership } from "../../lib/kube/election/Term.ts";
 import { statusError } from "../../lib/kube/http/statusError.ts";
 import { readWatchLine } from "../../lib/kube/http/watchCollection.ts";
 import type { KubeObject, Secret } from "../../lib/kube/KubeObject.ts";
-import { ConfigurationError } from "../../lib/runtime/exitCodes.ts";
+import { ConfigurationError } from "../../lib/runtime/ConfigurationError.ts";
 import { authoritySecret, readAuthority } from "../../webhook/tls/authoritySecret.ts";
 import { issueAuthority } from "../../webhook/tls/CertificateAuthority.ts";
 import { parseWebhookSettings, webhookVariables } from "../../webhook/webhookSettings.ts";
@@ -67,7 +67,7 @@ describe("what else comes from outside, drawn and mutated", () => {
       const grown = (next.spec?.leaseTransitions ?? 0) - (drawn.leaseTransitions ?? 0);
       assert.equal(grown, drawn.holderIdentity === "me" ? 0 : 1);
       assert.equal(
-        judgeTenure(edited, next).kept,
+        checkOwnership(edited, next).kept,
         drawn.holderIdentity === "me" && drawn.leaseTransitions !== undefined,
       );
       assert.equal(releasedLease(edited, 0).spec?.leaseTransitions, drawn.leaseTransitions);

@@ -12,7 +12,7 @@ import { Mount, type Validator, type ValidatorPod } from "./Validator.ts";
 const ignore = (): void => undefined;
 
 const metrics = {
-  discovery: { pictured: ignore, aged: ignore, changed: ignore, failing: ignore, sourced: ignore },
+  discovery: { viewUpdated: ignore, aged: ignore, changed: ignore, failing: ignore, sourceChanged: ignore },
   publish: {
     written: ignore,
     withheld: ignore,

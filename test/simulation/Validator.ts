@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
-import type { DirectoryAccess, MountedFiles } from "../../agent/files/readMountedFiles.ts";
+import type { MountedFiles } from "../../agent/files/readMountedFiles.ts";
+import type { DirectoryAccess } from "../../agent/files/DirectoryAccess.ts";
 import { configMapKeys } from "../../lib/contract/names.ts";
 import type { CoreModel } from "../lab/fake-core/CoreModel.ts";
 import type { ProcessClock } from "./ProcessClock.ts";

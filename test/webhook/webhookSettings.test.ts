@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { ConfigurationError } from "../../lib/runtime/exitCodes.ts";
+import { ConfigurationError } from "../../lib/runtime/ConfigurationError.ts";
 import { parseWebhookSettings } from "../../webhook/webhookSettings.ts";
 
 const needed = {

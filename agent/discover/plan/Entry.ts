@@ -2,7 +2,7 @@ import type { Omission } from "../../../lib/contract/status/AgentStatus.ts";
 import { isIpv4 } from "../../../lib/contract/ipv4.ts";
 import type { AnyPeer } from "../../../lib/contract/Peer.ts";
 import type { ObservedNetwork } from "../read/observedNetwork.ts";
-import type { Sighting } from "./dropStale.ts";
+import type { ObservedAddress } from "./dropStale.ts";
 import { leaveOut } from "./omissions.ts";
 
 interface PeerParts {
@@ -46,12 +46,12 @@ export function makePeer({
 export interface Entry {
   readonly peer: AnyPeer;
   /** Its pod at its own address; undefined for an advertised address without a pod behind it. */
-  readonly behind: Sighting | undefined;
+  readonly behind: ObservedAddress | undefined;
   /** Its Service has endpoints, but none with a usable address, for example only IPv6: a pod may run. */
   readonly hasHiddenPod?: boolean;
 }
 
-function keyOf({ namespace, pod, ip, port }: Sighting): string {
+function keyOf({ namespace, pod, ip, port }: ObservedAddress): string {
   return `${namespace}/${pod ?? port} ${ip}`;
 }
 

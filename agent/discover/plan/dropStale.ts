@@ -1,7 +1,7 @@
 import { compareWritten, type Written } from "../read/readEndpointSlice.ts";
 
 /** An address at which a slice lists a validator's Core. */
-export interface Sighting extends Written {
+export interface ObservedAddress extends Written {
   readonly namespace: string;
   readonly pod: string | undefined;
   readonly ip: string;
@@ -12,7 +12,7 @@ export interface Sighting extends Written {
 }
 
 /** Positive if `a` is better evidence: advertised, then serving, then written later. */
-function compareEvidence(a: Sighting, b: Sighting): number {
+function compareEvidence(a: ObservedAddress, b: ObservedAddress): number {
   if (a.advertised || b.advertised) return Number(a.advertised) - Number(b.advertised);
   return Number(a.serving) - Number(b.serving) || compareWritten(a, b);
 }
@@ -21,30 +21,30 @@ function compareEvidence(a: Sighting, b: Sighting): number {
  * The best evidence for a pod at an IP address. Ports are ignored: two Services can expose an address at two ports,
  * and a pod must not change its port whenever one of their slices is written.
  */
-function evidenceOf(sightings: readonly Sighting[]): (sighting: Sighting) => Sighting {
-  const best = new Map<string, Sighting>();
-  const keyOf = ({ namespace, pod, ip }: Sighting): string => `${namespace}/${pod ?? ""} ${ip}`;
-  for (const sighting of sightings) {
-    const known = best.get(keyOf(sighting));
-    if (!known || compareEvidence(sighting, known) > 0) best.set(keyOf(sighting), sighting);
+function evidenceOf(addresses: readonly ObservedAddress[]): (address: ObservedAddress) => ObservedAddress {
+  const best = new Map<string, ObservedAddress>();
+  const keyOf = ({ namespace, pod, ip }: ObservedAddress): string => `${namespace}/${pod ?? ""} ${ip}`;
+  for (const address of addresses) {
+    const known = best.get(keyOf(address));
+    if (!known || compareEvidence(address, known) > 0) best.set(keyOf(address), address);
   }
-  return (sighting) => best.get(keyOf(sighting)) ?? sighting;
+  return (address) => best.get(keyOf(address)) ?? address;
 }
 
-function claims({ namespace, pod, ip, port }: Sighting): readonly string[] {
+function claims({ namespace, pod, ip, port }: ObservedAddress): readonly string[] {
   const address = `${namespace}/address ${ip}:${port}`;
   return pod === undefined ? [address] : [address, `${namespace}/pod ${pod}`];
 }
 
 /** True if all name a pod, and no two share a pod's name or an IP address. That is usual, and needs no ranking. */
-export function areDistinct(sightings: readonly Pick<Sighting, "ip" | "pod">[]): boolean {
-  const [pods, addresses] = [new Set<string>(), new Set<string>()];
-  for (const { ip, pod } of sightings) {
+export function areDistinct(addresses: readonly Pick<ObservedAddress, "ip" | "pod">[]): boolean {
+  const [pods, ips] = [new Set<string>(), new Set<string>()];
+  for (const { ip, pod } of addresses) {
     if (pod === undefined) return false;
     pods.add(pod);
-    addresses.add(ip);
+    ips.add(ip);
   }
-  return pods.size === sightings.length && addresses.size === sightings.length;
+  return pods.size === addresses.length && ips.size === addresses.length;
 }
 
 /**
@@ -53,15 +53,15 @@ export function areDistinct(sightings: readonly Pick<Sighting, "ip" | "pod">[]):
  * "Duplicate endpoints": readers must expect an endpoint in several slices). The better evidence wins, then the
  * earlier entry. Entries without a pod rank last.
  */
-export function dropStale<T extends Sighting>(sightings: readonly T[]): readonly T[] {
-  if (sightings.length < 2 || areDistinct(sightings)) return sightings;
-  const best = evidenceOf(sightings);
-  const ranked = sightings.toSorted(
+export function dropStale<T extends ObservedAddress>(addresses: readonly T[]): readonly T[] {
+  if (addresses.length < 2 || areDistinct(addresses)) return addresses;
+  const best = evidenceOf(addresses);
+  const ranked = addresses.toSorted(
     (a, b) => Number(b.pod !== undefined) - Number(a.pod !== undefined) || compareEvidence(best(b), best(a)),
   );
   const taken = new Set<string>();
-  return ranked.filter((sighting) => {
-    const wanted = claims(sighting);
+  return ranked.filter((address) => {
+    const wanted = claims(address);
     const free = wanted.every((claim) => !taken.has(claim));
     if (free) for (const claim of wanted) taken.add(claim);
     return free;

@@ -1,12 +1,12 @@
 import { compareText } from "../../../lib/contract/Peer.ts";
 import { addressFault, isIpv4 } from "../../../lib/contract/ipv4.ts";
 import type { ObservedSlice } from "../read/readEndpointSlice.ts";
-import { areDistinct, dropStale, type Sighting } from "./dropStale.ts";
+import { areDistinct, dropStale, type ObservedAddress } from "./dropStale.ts";
 import { Memo } from "./Memo.ts";
 import { leaveOut, type NoEntry } from "./omissions.ts";
 
 /** Breaks ties by address and pod. */
-function compareEndpoints(a: Sighting, b: Sighting): number {
+function compareEndpoints(a: ObservedAddress, b: ObservedAddress): number {
   if (a.ip === b.ip && a.port === b.port) return compareText(a.pod ?? "", b.pod ?? "");
   return compareText(`${a.ip}:${a.port}`, `${b.ip}:${b.port}`);
 }
@@ -35,7 +35,7 @@ function explain(slices: readonly ObservedSlice[], loopbackPeers: boolean): NoEn
   return explainSpecial(ipv4, loopbackPeers) ?? leaveOut("no-address", "it has no usable address");
 }
 
-function sightingsIn(slice: ObservedSlice, loopbackPeers: boolean): readonly Sighting[] {
+function addressesIn(slice: ObservedSlice, loopbackPeers: boolean): readonly ObservedAddress[] {
   const { addressType, namespace, resourceVersion, creationTimestamp } = slice;
   if (addressType !== "IPv4") return [];
   return slice.endpoints.flatMap(({ address: ip, pod, port = slice.port, serving, terminating }) => {
@@ -45,7 +45,7 @@ function sightingsIn(slice: ObservedSlice, loopbackPeers: boolean): readonly Sig
   });
 }
 
-const sightings = new Memo<readonly Sighting[]>();
+const addressesOfSlices = new Memo<readonly ObservedAddress[]>();
 
 /**
  * The usable addresses of one Service: IPv4, ready or not (validators need each other to become ready),
@@ -54,9 +54,9 @@ const sightings = new Memo<readonly Sighting[]>();
 export function findEndpoints(
   slices: readonly ObservedSlice[],
   loopbackPeers: boolean,
-): readonly Sighting[] | NoEntry {
+): readonly ObservedAddress[] | NoEntry {
   const found = slices.flatMap((slice) =>
-    sightings.get(slice, [loopbackPeers], () => sightingsIn(slice, loopbackPeers)),
+    addressesOfSlices.get(slice, [loopbackPeers], () => addressesIn(slice, loopbackPeers)),
   );
   if (found.length === 0) return explain(slices, loopbackPeers);
   return areDistinct(found) ? found : dropStale(found.sort(compareEndpoints));

@@ -6,17 +6,11 @@ import type { LoadBalancer } from "../read/readLoadBalancer.ts";
 import type { ObservedNode } from "../read/readStellarNode.ts";
 import { dropStale } from "./dropStale.ts";
 import { type Entry, omitTwoNetworks } from "./Entry.ts";
-import { limitSlices } from "./fitList.ts";
+import { limitSlices } from "./limitSlices.ts";
 import { groupByPod, networksOfPods, type SlicesByPod, withPortsOfPods } from "./labeledPods.ts";
 import { Memo } from "./Memo.ts";
-import {
-  type Admittance,
-  explainExclusion,
-  gather,
-  type Gathered,
-  type NoEntry,
-  type Owner,
-} from "./omissions.ts";
+import { type Admittance, gather, type Gathered, type NoEntry, type Owner } from "./omissions.ts";
+import { explainExclusion } from "./CountedNamespaces.ts";
 import { groupByService, planService, type ServiceEntry, unknownNetwork } from "./planService.ts";
 import { isValidator, planStellarNode } from "./planStellarNode.ts";
 import { isExternal } from "./resolveAdvertisedAddress.ts";

@@ -2,7 +2,7 @@ import { addressFault, isIpv4 } from "../../../lib/contract/ipv4.ts";
 import { type Peer, comparePeers, entryKey, isNamed, tenantOf } from "../../../lib/contract/Peer.ts";
 import type { ObservedSlice } from "../read/readEndpointSlice.ts";
 import { type Entry, makePeer } from "./Entry.ts";
-import { limitSlices } from "./fitList.ts";
+import { limitSlices } from "./limitSlices.ts";
 import { type Admittance, type Gathered, gather } from "./omissions.ts";
 import { groupByService, planService } from "./planService.ts";
 import { isValidator } from "./planStellarNode.ts";

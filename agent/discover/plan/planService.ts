@@ -3,16 +3,17 @@ import { compareText } from "../../../lib/contract/Peer.ts";
 import { type ObservedSlice, compareWritten } from "../read/readEndpointSlice.ts";
 import type { LoadBalancer } from "../read/readLoadBalancer.ts";
 import type { ObservedNetwork } from "../read/observedNetwork.ts";
-import type { Sighting } from "./dropStale.ts";
+import type { ObservedAddress } from "./dropStale.ts";
 import { type Entry, makePeer } from "./Entry.ts";
 import { findEndpoints } from "./findEndpoints.ts";
 import { Memo } from "./Memo.ts";
-import { type Admittance, type NoEntry, checkNetwork, explainExclusion, leaveOut } from "./omissions.ts";
+import { type Admittance, type NoEntry, checkNetwork, leaveOut } from "./omissions.ts";
+import { explainExclusion } from "./CountedNamespaces.ts";
 import { isValidator } from "./planStellarNode.ts";
 import { resolveAdvertisedAddress } from "./resolveAdvertisedAddress.ts";
 
 /** An entry with its evidence, because another Service may show the same pod. */
-export interface ServiceEntry extends Sighting, Entry {}
+export interface ServiceEntry extends ObservedAddress, Entry {}
 
 /** The network of a validator for which nothing states one. */
 export const unknownNetwork: ObservedNetwork = { name: unknownName };
@@ -43,7 +44,7 @@ function first<T>(
  * The one that has the Service's advertised address, which leads to one validator at best: the first pod by name, so
  * that all agents choose alike, whatever addresses the pods have.
  */
-function chooseAdvertised(found: readonly Sighting[]): Sighting | undefined {
+function chooseAdvertised(found: readonly ObservedAddress[]): ObservedAddress | undefined {
   const [name] = found.flatMap(({ pod }) => pod ?? []).sort();
   return found.find(({ pod }) => pod === name);
 }

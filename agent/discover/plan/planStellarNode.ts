@@ -1,10 +1,11 @@
 import { podsOfNode } from "../../../lib/contract/Peer.ts";
 import type { ObservedSlice } from "../read/readEndpointSlice.ts";
 import type { ObservedNode } from "../read/readStellarNode.ts";
-import type { Sighting } from "./dropStale.ts";
+import type { ObservedAddress } from "./dropStale.ts";
 import { type Entry, makePeer } from "./Entry.ts";
 import { findEndpoints } from "./findEndpoints.ts";
-import { type Admittance, type NoEntry, checkNetwork, explainExclusion, leaveOut } from "./omissions.ts";
+import { type Admittance, type NoEntry, checkNetwork, leaveOut } from "./omissions.ts";
+import { explainExclusion } from "./CountedNamespaces.ts";
 import { type AdvertisedHost, resolveAdvertisedAddress } from "./resolveAdvertisedAddress.ts";
 
 /** Letter case is ignored. */
@@ -19,7 +20,10 @@ export const defaultPeerPort = 11_625;
  * A validator's StellarNode has one pod (Stellar-K8s, crd/stellar_node.rs). Its Service also selects read replicas and the
  * Jobs that make snapshots (read_pool.rs, oci_snapshot.rs).
  */
-function pickValidator(name: string, found: readonly Sighting[]): readonly Sighting[] | NoEntry {
+function pickValidator(
+  name: string,
+  found: readonly ObservedAddress[],
+): readonly ObservedAddress[] | NoEntry {
   const [usual, green] = podsOfNode(name);
   const own = found.find(({ pod = usual }) => pod === usual) ?? found.find(({ pod }) => pod === green);
   return own ? [own] : leaveOut("no-address", `its Service has other pods, but not ${usual}`);

@@ -51,10 +51,10 @@ export class Candidacy {
   }
 
   async #chance(signal: AbortSignal): Promise<Chance | undefined> {
-    const { changed, clock, heartbeat, random, stands, timing } = this.#options;
+    const { changed, clock, heartbeat, random, isCandidate, timing } = this.#options;
     for (let ready = false; ;) {
       heartbeat?.beat();
-      if (!stands()) return undefined;
+      if (!isCandidate()) return undefined;
       const decision = this.#decide();
       if (decision.action === "wait" || decision.action === "follow") {
         ready = false;

@@ -1,7 +1,8 @@
 import type { Log } from "../../runtime/Log.ts";
 import { ApiError } from "../ApiError.ts";
 import type { ElectionDecision } from "./decideElection.ts";
-import { StandAsideError, type TenureEnd } from "./TermEnd.ts";
+import type { TermEnd } from "./TermEnd.ts";
+import { StepDownError } from "./StepDownError.ts";
 
 type Taken = Extract<ElectionDecision, { readonly action: "take" }>["reason"] | "created";
 
@@ -12,7 +13,7 @@ const takenBecause: Readonly<Record<Taken, string>> = {
   created: "the Lease did not exist",
 };
 
-const endedBecause: Readonly<Record<TenureEnd["reason"], string>> = {
+const endedBecause: Readonly<Record<TermEnd["reason"], string>> = {
   asked: "asked to stop",
   abandoned: "asked to stop, but its work did not stop in time; the Lease will expire",
   overdue: "the Lease could not be renewed in time",
@@ -51,11 +52,11 @@ export class ElectionLog {
     this.#log.info({ event: "leader.changed", lease: this.#lease, holder }, `${holder} is the leader now`);
   }
 
-  ended(end: TenureEnd, epoch: number): void {
+  ended(end: TermEnd, epoch: number): void {
     const fields = { event: "leader.lost", lease: this.#lease, epoch, reason: end.reason } as const;
     const sentence = `stopped leading: ${endedBecause[end.reason]}`;
     if (end.reason === "asked") this.#log.info(fields, sentence);
-    else if (end.reason === "failed" && end.error instanceof StandAsideError)
+    else if (end.reason === "failed" && end.error instanceof StepDownError)
       this.#log.warn(fields, `stopped leading: ${end.error.message}`);
     else if (end.reason === "failed") this.#log.error({ ...fields, err: end.error }, sentence);
     else if (end.reason === "taken") this.#log.warn({ ...fields, holder: end.holder }, sentence);

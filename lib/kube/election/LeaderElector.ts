@@ -14,10 +14,12 @@ import { ElectionLog } from "./ElectionLog.ts";
 import { type ElectionTiming, checkElectionTiming, defaultElectionTiming, pause } from "./electionTiming.ts";
 import type { Lease } from "./Lease.ts";
 import { LeaseClient } from "./LeaseClient.ts";
-import { followLease, observeLease } from "./observeLease.ts";
+import { observeLease } from "./observeLease.ts";
+import { watchLease } from "./watchLease.ts";
 import { Standby } from "./Standby.ts";
 import { Tenure } from "./Term.ts";
-import { type TenureEnd, TermBackoff } from "./TermEnd.ts";
+import type { TermEnd } from "./TermEnd.ts";
+import { TermBackoff } from "./TermBackoff.ts";
 
 /** One term of leadership. */
 export interface ElectionTerm {
@@ -37,7 +39,7 @@ interface LeaderElectorOptions {
   /** Create the Lease if it is missing. Agents may not: the provisioner creates theirs. */
   readonly create?: boolean;
   /** Whether this process should be a candidate, true by default. Call `notify` when the answer may have changed. */
-  readonly stands?: () => boolean;
+  readonly isCandidate?: () => boolean;
   /** The leader's work. Its signal aborts when the term ends; the work must then stop writing and settle soon. */
   readonly lead: (term: ElectionTerm, signal: AbortSignal) => Promise<void>;
   /** Called after each change of `leadership()`. */
@@ -66,7 +68,7 @@ interface LeaderElectorOptions {
  * once. If the watch dies unnoticed, the Lease seems to expire; the attempt to take it then fails with a conflict,
  * and the candidate reads the Lease again. After two lease durations without a renewal, the watch is reopened.
  *
- * A process that should not be a candidate (`stands`) does not watch the Lease; see Standby. It becomes a candidate
+ * A process that should not be a candidate (`isCandidate`) does not watch the Lease; see Standby. It becomes a candidate
  * if nobody renews the Lease, until another process leads. Without a live candidate, a crashed or released leader is
  * replaced within 75 s plus jitter; with one, within leaseDuration plus jitter. A leader that should no longer be a
  * candidate leads until it loses the Lease.
@@ -100,7 +102,7 @@ export class LeaderElector {
     return this.#leadership;
   }
 
-  /** The result of `stands` may have changed. */
+  /** The result of `isCandidate` may have changed. */
   notify(): void {
     this.#changed.notify();
   }
@@ -119,7 +121,7 @@ export class LeaderElector {
       log: this.#log,
       timing: this.#timing,
       identity,
-      stands: () => this.#standsIn || (this.#options.stands?.() ?? true),
+      isCandidate: () => this.#standsIn || (this.#options.isCandidate?.() ?? true),
       observed: () => this.#observed,
       observe: (lease: Lease | undefined) => this.#observe(lease),
       changed: this.#changed,
@@ -141,7 +143,7 @@ export class LeaderElector {
     const onChange = (seen: Lease | undefined): void => this.#observe(seen);
     const watch = { ...this.#options, log: this.#log, timing: this.#timing, onChange };
     const tasks = {
-      "lease watch": (inner: AbortSignal) => followLease(watch, inner),
+      "lease watch": (inner: AbortSignal) => watchLease(watch, inner),
       election: async (inner: AbortSignal) => {
         await this.#campaign(candidacy, inner);
         stop.abort();
@@ -162,7 +164,7 @@ export class LeaderElector {
     }
   }
 
-  async #serve(victory: Victory, signal: AbortSignal): Promise<TenureEnd> {
+  async #serve(victory: Victory, signal: AbortSignal): Promise<TermEnd> {
     const { clock, heartbeat } = this.#options;
     const epoch = victory.lease.spec?.leaseTransitions ?? 0;
     const tenure = new Tenure({
@@ -200,7 +202,7 @@ export class LeaderElector {
     }
   }
 
-  async #backOff(victory: Victory, end: TenureEnd, signal: AbortSignal): Promise<void> {
+  async #backOff(victory: Victory, end: TermEnd, signal: AbortSignal): Promise<void> {
     const { clock, heartbeat } = this.#options;
     const delay = this.#backoff.delay(end, clock.monotonic() - victory.sentAt);
     await pause(delay, { clock, timing: this.#timing, heartbeat }, signal);

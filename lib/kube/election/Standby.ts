@@ -17,9 +17,9 @@ export interface StandbyOptions {
   readonly timing: ElectionTiming;
   readonly identity: string;
   /** True once this process should be a candidate. */
-  readonly stands: () => boolean;
+  readonly isCandidate: () => boolean;
   readonly observe: (lease: Lease | undefined) => void;
-  /** Notified when `stands` may have changed. */
+  /** Notified when `isCandidate` may have changed. */
   readonly changed: Notifier;
   readonly heartbeat: Heartbeat | undefined;
 }
@@ -79,12 +79,12 @@ export class Standby {
 
   /** Resolves when this process should become a candidate. Rejects when the signal aborts. */
   async run(signal: AbortSignal): Promise<StandbyEnd> {
-    const { clock, random, stands } = this.#options;
+    const { clock, random, isCandidate } = this.#options;
     this.#last = undefined;
     let next = clock.monotonic() + random.next() * period;
     for (;;) {
       await this.#wait(next, signal);
-      if (stands()) return "chosen";
+      if (isCandidate()) return "chosen";
       if (await this.#isUnrenewed(signal)) return "unrenewed";
       next = Math.max(next + period, clock.monotonic(), this.#notBefore);
     }
@@ -92,7 +92,7 @@ export class Standby {
 
   /** One check. If this process is the holder, nobody else renews the Lease. */
   async #isUnrenewed(signal: AbortSignal): Promise<boolean> {
-    const { clock, identity, observe, stands, timing } = this.#options;
+    const { clock, identity, observe, isCandidate, timing } = this.#options;
     const [before, askedAt] = [this.#last, clock.monotonic()];
     const first = await this.#read(signal);
     if (!first) return false;
@@ -102,7 +102,7 @@ export class Standby {
     const verdict = before ? judgeRenewals(before, this.#last, timing) : "unclear";
     if (verdict !== "unclear") return verdict === "unrenewed";
     await this.#wait(clock.monotonic() + timing.leaseDuration, signal);
-    if (stands()) return false;
+    if (isCandidate()) return false;
     const second = await this.#read(signal, true);
     return second !== undefined && second.metadata.resourceVersion === first.metadata.resourceVersion;
   }
@@ -137,11 +137,11 @@ export class Standby {
 
   /** Waits until this monotonic time or until this process should be a candidate, and keeps the heartbeat going. */
   async #wait(until: number, signal: AbortSignal): Promise<void> {
-    const { changed, clock, heartbeat, stands, timing } = this.#options;
+    const { changed, clock, heartbeat, isCandidate, timing } = this.#options;
     for (;;) {
       heartbeat?.beat();
       const left = until - clock.monotonic();
-      if (left <= 0 || stands()) return;
+      if (left <= 0 || isCandidate()) return;
       await changed.wait(clock, Math.min(left, timing.leaseDuration), signal);
     }
   }

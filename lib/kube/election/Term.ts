@@ -7,7 +7,7 @@ import { ApiError } from "../ApiError.ts";
 import type { ElectionTiming } from "./electionTiming.ts";
 import type { Lease } from "./Lease.ts";
 import type { LeaseClient } from "./LeaseClient.ts";
-import { type TenureEnd, TermEndedError } from "./TermEnd.ts";
+import { type TermEnd, TermEndedError } from "./TermEnd.ts";
 
 type TenureVerdict =
   | { readonly kept: true; readonly lease: Lease }
@@ -18,7 +18,7 @@ type TenureVerdict =
  * Whether the stored Lease still belongs to the term that began with `held`: same object, holder and
  * leaseTransitions. Other fields may have been edited; the next renewal restores them.
  */
-export function judgeTenure(stored: Lease | undefined, held: Lease): TenureVerdict {
+export function checkOwnership(stored: Lease | undefined, held: Lease): TenureVerdict {
   if (!stored) return { kept: false, reason: "missing" };
   const holder = stored.spec?.holderIdentity ?? "";
   if (holder !== held.spec?.holderIdentity) return { kept: false, reason: "taken", holder };
@@ -75,7 +75,7 @@ export class Tenure {
    * renewDeadline is abandoned. After a lost term, it waits as long as necessary: no new term starts while old work
    * may still run.
    */
-  async run(signal: AbortSignal): Promise<TenureEnd> {
+  async run(signal: AbortSignal): Promise<TermEnd> {
     const stop = new NestedAbort(signal);
     const work = stop.signal;
     const working = this.#lead(work);
@@ -96,7 +96,7 @@ export class Tenure {
         return true;
       } catch (error) {
         if (!(error instanceof ApiError && error.status === 409)) throw error;
-        const verdict = judgeTenure(await this.#options.client.get(signal), this.#lease);
+        const verdict = checkOwnership(await this.#options.client.get(signal), this.#lease);
         if (!verdict.kept) return false;
         this.#lease = verdict.lease;
       }
@@ -104,7 +104,7 @@ export class Tenure {
     return false;
   }
 
-  async #lead(work: AbortSignal): Promise<TenureEnd> {
+  async #lead(work: AbortSignal): Promise<TermEnd> {
     try {
       await this.#options.lead(work);
       return { reason: work.aborted ? "asked" : "finished" };
@@ -124,7 +124,7 @@ export class Tenure {
     }
   }
 
-  async #watchdog(work: AbortSignal): Promise<TenureEnd> {
+  async #watchdog(work: AbortSignal): Promise<TermEnd> {
     while (!work.aborted) {
       const left = this.#left();
       if (left <= 0) return { reason: "overdue" };
@@ -139,7 +139,7 @@ export class Tenure {
     return this.#confirmedAt + timing.renewDeadline - clock.monotonic();
   }
 
-  async #renew(work: AbortSignal): Promise<TenureEnd> {
+  async #renew(work: AbortSignal): Promise<TermEnd> {
     const { clock, heartbeat, timing } = this.#options;
     let next = this.#confirmedAt + timing.renewPeriod;
     try {
@@ -158,7 +158,7 @@ export class Tenure {
   }
 
   /** Renews once; resolves with the reason if the term has ended. An answer after the deadline does not count. */
-  async #renewOnce(sentAt: number, work: AbortSignal): Promise<TenureEnd | undefined> {
+  async #renewOnce(sentAt: number, work: AbortSignal): Promise<TermEnd | undefined> {
     if (this.#left() <= 0) return { reason: "overdue" };
     try {
       this.#lease = await this.#options.client.hold(this.#lease, work);
@@ -175,9 +175,9 @@ export class Tenure {
   }
 
   /** The stored Lease is not the last one written: an answer was lost, or another client edited or took the Lease. */
-  async #reread(work: AbortSignal): Promise<TenureEnd | undefined> {
+  async #reread(work: AbortSignal): Promise<TermEnd | undefined> {
     try {
-      const verdict = judgeTenure(await this.#options.client.get(work), this.#lease);
+      const verdict = checkOwnership(await this.#options.client.get(work), this.#lease);
       if (!verdict.kept) return verdict;
       this.#lease = verdict.lease;
       this.#look.notify();

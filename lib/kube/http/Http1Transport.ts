@@ -23,7 +23,7 @@ export class Http1Transport implements Transport {
   }
 
   /** The connection that did not answer closes with its request. Idle connections may be dead too. */
-  doubt(): void {
+  checkConnection(): void {
     this.retire();
     this.#agent = newAgent(this.#target);
   }

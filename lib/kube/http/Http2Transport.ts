@@ -65,7 +65,7 @@ export class Http2Transport implements Transport {
     });
   }
 
-  doubt(): void {
+  checkConnection(): void {
     void this.#ping();
   }
 

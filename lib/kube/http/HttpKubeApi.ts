@@ -17,7 +17,8 @@ import type {
   WriteOptions,
 } from "../KubeApi.ts";
 import type { KubeObject } from "../KubeObject.ts";
-import { type DroppedObject, type KeptFields, ObjectFilter } from "../ObjectFilter.ts";
+import { type DroppedObject, ObjectFilter } from "../ObjectFilter.ts";
+import type { KeptFields } from "../keepFields.ts";
 import { asKind, partialMetadata } from "./asKind.ts";
 import { KubeHttp, type KubeHttpOptions } from "./KubeHttp.ts";
 import { listCollection } from "./listCollection.ts";

@@ -108,8 +108,8 @@ export class KubeHttp {
   }
 
   /** A request timed out or a watch went silent: check the connection. */
-  doubt(): void {
-    this.#transport.doubt();
+  checkConnection(): void {
+    this.#transport.checkConnection();
   }
 
   /** Closes the connection and everything in flight on it. */
@@ -153,7 +153,7 @@ export class KubeHttp {
       );
     } catch (error) {
       options.signal.throwIfAborted();
-      if (error instanceof DeadlineError) this.doubt();
+      if (error instanceof DeadlineError) this.checkConnection();
       throw transportError(error);
     }
   }

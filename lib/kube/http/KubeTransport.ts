@@ -87,8 +87,8 @@ export class KubeTransport {
   }
 
   /** A request was not answered in time. */
-  doubt(): void {
-    this.#line?.transport?.doubt();
+  checkConnection(): void {
+    this.#line?.transport?.checkConnection();
   }
 
   close(): void {

@@ -29,7 +29,7 @@ export class RefusedStreamError extends Error {
 export interface Transport {
   send(request: TransportRequest, signal: AbortSignal): Promise<TransportResponse>;
   /** A request was not answered in time: check the connection. */
-  doubt(): void;
+  checkConnection(): void;
   /** Takes no new requests. Requests in flight complete, then the connections close. */
   retire(): void;
   /** Closes all connections at once. */

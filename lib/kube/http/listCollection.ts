@@ -1,5 +1,5 @@
 import { readRecord } from "../../contract/readFields.ts";
-import { AnswerTooLargeError } from "../../runtime/JsonValueCounter.ts";
+import { AnswerTooLargeError } from "../../runtime/AnswerTooLargeError.ts";
 import { ApiError } from "../ApiError.ts";
 import type { Collection, KubeList, ListOptions } from "../KubeApi.ts";
 import type { KubeObject } from "../KubeObject.ts";

@@ -1,6 +1,7 @@
 import type { Readable } from "node:stream";
 import { createGunzip } from "node:zlib";
-import { AnswerTooLargeError, JsonValueCounter } from "../../runtime/JsonValueCounter.ts";
+import { JsonValueCounter } from "../../runtime/JsonValueCounter.ts";
+import { AnswerTooLargeError } from "../../runtime/AnswerTooLargeError.ts";
 import type { TransportResponse } from "./Transport.ts";
 
 /** Limits for an answer. Its size in memory depends on its bytes and on its number of values. */

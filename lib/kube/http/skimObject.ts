@@ -1,4 +1,4 @@
-import { AnswerTooLargeError } from "../../runtime/JsonValueCounter.ts";
+import { AnswerTooLargeError } from "../../runtime/AnswerTooLargeError.ts";
 import type { Collection } from "../KubeApi.ts";
 import type { KubeObject } from "../KubeObject.ts";
 

@@ -1,7 +1,7 @@
 import type { Readable } from "node:stream";
 import type { Clock } from "../../runtime/Clock.ts";
 import { isRecord } from "../../contract/readFields.ts";
-import { AnswerTooLargeError } from "../../runtime/JsonValueCounter.ts";
+import { AnswerTooLargeError } from "../../runtime/AnswerTooLargeError.ts";
 import { DeadlineError, withDeadline } from "../../runtime/withDeadline.ts";
 import { ApiError } from "../ApiError.ts";
 import type { Collection, WatchEnd, WatchEvent, WatchOptions } from "../KubeApi.ts";
@@ -98,7 +98,7 @@ export async function* watchCollection<T extends KubeObject>(
   } finally {
     stop.abort();
   }
-  if (end.reason === "silent") means.http.doubt();
+  if (end.reason === "silent") means.http.checkConnection();
   yield { type: "ENDED", end };
 }
 

@@ -17,7 +17,7 @@ export interface Watch {
 }
 
 /** An unbroken series of requests that failed with one status. Times are monotonic milliseconds. */
-export interface Refusals {
+export interface ErrorStreak {
   readonly status: number;
   readonly first: number;
   readonly last: number;
@@ -28,13 +28,13 @@ export interface Cache {
   readonly watch: Watch;
   readonly reflector: Pick<Reflector<KubeObject>, "age" | "failure" | "items" | "synced">;
   /** Undefined if the last request succeeded. */
-  readonly refusals: Refusals | undefined;
+  readonly errorStreak: ErrorStreak | undefined;
 }
 
 interface Member extends Cache {
   readonly heartbeat: Heartbeat;
   readonly stop: NestedAbort;
-  refusals: Refusals | undefined;
+  errorStreak: ErrorStreak | undefined;
 }
 
 /** The handlers of a fixed watch. */
@@ -166,26 +166,26 @@ export class ReflectorSet {
       ...options,
       heartbeat,
       onChange: (previousAge) => {
-        member.refusals = undefined;
+        member.errorStreak = undefined;
         onChange(longLived ? undefined : previousAge);
       },
       onError: ({ status }) => {
-        const [now, before] = [clock.monotonic(), member.refusals];
+        const [now, before] = [clock.monotonic(), member.errorStreak];
         const continues = before?.status === status && now - before.last <= longestGap;
-        member.refusals = { status, first: continues ? before.first : now, last: now };
+        member.errorStreak = { status, first: continues ? before.first : now, last: now };
         onChange();
       },
       onFailure: (error) => {
         if (!this.#failsBeside(member)) onFailure(collection, error);
       },
       onRecovery: () => {
-        member.refusals = undefined;
+        member.errorStreak = undefined;
         if (!this.#failsBeside(member)) onRecovery?.(collection);
         onChange();
       },
     });
     const stop = new NestedAbort(this.#stop.signal);
-    const member: Member = { watch, reflector, heartbeat, stop, refusals: undefined };
+    const member: Member = { watch, reflector, heartbeat, stop, errorStreak: undefined };
     this.#launch(reflector, stop);
     return member;
   }

@@ -47,13 +47,13 @@ export class RunningDiscovery {
         this.changes += 1;
       },
       metrics: {
-        pictured: () => {
+        viewUpdated: () => {
           this.pictures += 1;
         },
         aged: () => undefined,
         changed: () => undefined,
         failing: (kind, failing) => this.failing.set(kind, failing),
-        sourced: () => undefined,
+        sourceChanged: () => undefined,
       },
       heartbeat: this.heartbeat,
     });

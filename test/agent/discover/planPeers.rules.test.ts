@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import * as fc from "fast-check";
-import { type CountedNamespaces, explainExclusion } from "../../../agent/discover/plan/omissions.ts";
+import { type CountedNamespaces, explainExclusion } from "../../../agent/discover/plan/CountedNamespaces.ts";
 import { readEndpointSlice } from "../../../agent/discover/read/readEndpointSlice.ts";
 import { readStellarNode } from "../../../agent/discover/read/readStellarNode.ts";
 import { parsePeerDocument } from "../../../lib/contract/parsePeerDocument.ts";
 import { renderPeers } from "../../../lib/contract/renderPeers.ts";
 import { objects } from "./objects.ts";
-import { picture } from "./viewOf.ts";
+import { viewOf } from "./viewOf.ts";
 
 const name = fc.constantFrom("a", "b", "c", "d");
 
@@ -118,8 +118,8 @@ describe("planPeers with any observation", () => {
   it("returns the same bytes and omissions for any order of the input", () => {
     fc.assert(
       fc.property(shuffled, ([one, { nodes, slices, counted }]) => {
-        const first = picture(one);
-        const second = picture({ ...(nodes && { nodes }), slices, counted });
+        const first = viewOf(one);
+        const second = viewOf({ ...(nodes && { nodes }), slices, counted });
         assert.deepEqual(renderPeers(second.peers), renderPeers(first.peers));
         assert.deepEqual(second.omissions, first.omissions);
       }),
@@ -129,7 +129,7 @@ describe("planPeers with any observation", () => {
   it("returns a document that every reader accepts", () => {
     fc.assert(
       fc.property(observed, ({ nodes, slices, counted }) => {
-        const { peers } = picture({ ...(nodes && { nodes }), slices, counted });
+        const { peers } = viewOf({ ...(nodes && { nodes }), slices, counted });
         const result = parsePeerDocument({ ...renderPeers(peers), revision: "1.1" });
         assert.ok(result.ok, result.ok ? "" : result.detail);
       }),
@@ -139,7 +139,7 @@ describe("planPeers with any observation", () => {
   it("lists every StellarNode or explains its omission", () => {
     fc.assert(
       fc.property(observed, ({ nodes = [], slices, counted }) => {
-        const { peers, omissions } = picture({ nodes, slices, counted });
+        const { peers, omissions } = viewOf({ nodes, slices, counted });
         const accounted = new Set([...peers, ...omissions].map((item) => `${item.namespace}/${item.name}`));
         assert.deepEqual([...accounted].sort(), nodes.map(key).sort());
       }),
@@ -151,8 +151,8 @@ describe("planPeers with any observation", () => {
       fc.property(observed, ({ nodes, slices, counted }) => {
         const counts = ({ namespace }: { readonly namespace: string }): boolean =>
           explainExclusion(counted, namespace) === undefined;
-        const all = picture({ ...(nodes && { nodes }), slices });
-        const some = picture({ ...(nodes && { nodes }), slices, counted });
+        const all = viewOf({ ...(nodes && { nodes }), slices });
+        const some = viewOf({ ...(nodes && { nodes }), slices, counted });
         assert.deepEqual(some.peers, all.peers.filter(counts));
         assert.deepEqual(some.omissions.filter(counts), all.omissions.filter(counts));
         const reasons = some.omissions.filter((omission) => !counts(omission)).map(({ reason }) => reason);
@@ -166,7 +166,7 @@ describe("planPeers with any observation", () => {
       objects.node(name, { network: "custom", passphrase, advertise: "198.51.100.1" });
     fc.assert(
       fc.property(fc.string({ minLength: 1 }), fc.string({ minLength: 1 }), (one, other) => {
-        const { peers } = picture({ nodes: [called("a", one), called("b", other)] });
+        const { peers } = viewOf({ nodes: [called("a", one), called("b", other)] });
         assert.equal(peers.length, 2);
         assert.equal(peers[0]?.network === peers[1]?.network, one === other);
       }),

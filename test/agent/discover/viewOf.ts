@@ -1,5 +1,5 @@
 import type { Peer } from "../../../lib/contract/Peer.ts";
-import type { CountedNamespaces } from "../../../agent/discover/plan/omissions.ts";
+import type { CountedNamespaces } from "../../../agent/discover/plan/CountedNamespaces.ts";
 import { planPeers } from "../../../agent/discover/plan/planPeers.ts";
 import { readEndpointSlice } from "../../../agent/discover/read/readEndpointSlice.ts";
 import { readLoadBalancer } from "../../../agent/discover/read/readLoadBalancer.ts";
@@ -7,7 +7,7 @@ import { readStellarNode } from "../../../agent/discover/read/readStellarNode.ts
 import type { PeerView } from "../../../agent/PeerView.ts";
 
 /** Builds discovery's picture from API objects in all namespaces. Without `nodes`, the source is `endpointslices`. */
-export function picture(observed: {
+export function viewOf(observed: {
   readonly nodes?: readonly unknown[];
   readonly slices?: readonly unknown[];
   readonly counted?: CountedNamespaces;

@@ -1,4 +1,5 @@
-import type { DirectoryAccess, MountedFiles } from "../../../agent/files/readMountedFiles.ts";
+import type { MountedFiles } from "../../../agent/files/readMountedFiles.ts";
+import type { DirectoryAccess } from "../../../agent/files/DirectoryAccess.ts";
 
 /** A mounted directory whose content the test sets. It reports changes immediately. */
 export class ScriptedDirectory implements DirectoryAccess {

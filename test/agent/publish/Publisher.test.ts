@@ -5,7 +5,7 @@ import { ApiError } from "../../../lib/kube/ApiError.ts";
 import type { Peer } from "../../../lib/contract/Peer.ts";
 import { PublicationRefusedError } from "../../../agent/publish/PublishingTerm.ts";
 import { Publisher } from "../../../agent/publish/Publisher.ts";
-import { StandAsideError } from "../../../lib/kube/election/TermEnd.ts";
+import { StepDownError } from "../../../lib/kube/election/StepDownError.ts";
 import type { ConfigMap } from "../../../lib/kube/KubeObject.ts";
 import { peersObjects } from "../../lab/peersObjects.ts";
 import { TroubledApi } from "../../lab/TroubledApi.ts";
@@ -195,7 +195,7 @@ describe("Publisher", () => {
     assert.equal(scene.publisher.status().withheld, undefined);
     await scene.clock.advance(6_000);
     const error = await scene.ended();
-    assert.ok(error instanceof StandAsideError);
+    assert.ok(error instanceof StepDownError);
     assert.equal(error.milliseconds, 10_000);
   });
 

@@ -5,11 +5,11 @@ import { AgentMetrics } from "../../../agent/status/AgentMetrics.ts";
 /** Uses every metric as the loops do. */
 function use(metrics: AgentMetrics): void {
   const { discovery, publish, apply } = metrics;
-  discovery.pictured(new Map([["testnet", 3]]), new Map([["suspended", 1]]));
+  discovery.viewUpdated(new Map([["testnet", 3]]), new Map([["suspended", 1]]));
   discovery.aged(1_500);
   discovery.changed();
   discovery.failing("StellarNode", true);
-  discovery.sourced("stellarnodes");
+  discovery.sourceChanged("stellarnodes");
   publish.written(3);
   publish.withheld("shrinking");
   publish.withholding("shrinking");
@@ -116,7 +116,7 @@ describe("the agent's metrics", () => {
   it("forget former networks, reasons and sources", async () => {
     const changing = new AgentMetrics({ version: "1.2.3" });
     use(changing);
-    changing.discovery.pictured(new Map([["mainnet", 1]]), new Map());
+    changing.discovery.viewUpdated(new Map([["mainnet", 1]]), new Map());
     changing.apply.reconciled({
       healthy: false,
       source: "file",

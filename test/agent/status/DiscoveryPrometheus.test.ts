@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { NetworkLabels } from "../../../agent/status/DiscoveryPrometheus.ts";
+import { NetworkLabels } from "../../../agent/status/NetworkLabels.ts";
 
 describe("networks as labels", () => {
   it("are their names if there are few", () => {

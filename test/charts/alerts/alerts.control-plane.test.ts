@@ -272,7 +272,7 @@ describe("each alert of the chart, by the fault that it is for", { skip }, () =>
       Array.from({ length: 9 }, (_, index) => makePeer(index)),
       1_000,
     );
-    agent().discovery.pictured(
+    agent().discovery.viewUpdated(
       new Map(),
       countBy(omissions, ({ reason }) => reason),
     );
@@ -336,7 +336,7 @@ describe("each alert of the chart, by the fault that it is for", { skip }, () =>
 
   it("none for a validator that is not listed because it has only a hostname", async () => {
     provision.unlisted(new Map([["a", 1]]));
-    agent().discovery.pictured(new Map(), new Map([["hostname-only", 1]]));
+    agent().discovery.viewUpdated(new Map(), new Map([["hostname-only", 1]]));
     await scene.after(19);
   });
 

@@ -20,7 +20,7 @@ async function scrapeTroubled(): Promise<Recording> {
   agent.leading(true);
   agent.network("testnet");
   for (let round = 0; round < 3; round += 1) {
-    agent.discovery.pictured(new Map([["testnet", 4]]), new Map());
+    agent.discovery.viewUpdated(new Map([["testnet", 4]]), new Map());
     agent.discovery.aged(90_000);
     agent.discovery.failing("StellarNode", true);
     agent.publish.written(4);

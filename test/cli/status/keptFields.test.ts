@@ -8,7 +8,7 @@ import { observeAgents } from "../../../cli/status/observeAgents.ts";
 import { names } from "../../../lib/contract/names.ts";
 import { agentVariables } from "../../../lib/contract/settings/agentVariables.ts";
 import type { ClusterPod } from "../../../lib/kube/KubeObject.ts";
-import { keepFields } from "../../../lib/kube/ObjectFilter.ts";
+import { keepFields } from "../../../lib/kube/keepFields.ts";
 import { isKept } from "../../lib/kube/isKept.ts";
 import { recordReads } from "../../lib/kube/recordReads.ts";
 import { fleetOf } from "../report/fleetOf.ts";

@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
-import { describeDropped, type FieldTree, keepFields, ObjectFilter } from "../../../lib/kube/ObjectFilter.ts";
+import { describeDropped, ObjectFilter } from "../../../lib/kube/ObjectFilter.ts";
+import { type FieldTree, keepFields } from "../../../lib/kube/keepFields.ts";
 
 describe("the kept fields", () => {
   it("are the configured ones, in objects and in list items, if they exist", () => {

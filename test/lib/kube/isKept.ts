@@ -1,4 +1,4 @@
-import type { KeptValue } from "../../../lib/kube/ObjectFilter.ts";
+import type { KeptValue } from "../../../lib/kube/keepFields.ts";
 
 /** True if the field at this path (in the format of recordReads) is kept. */
 export function isKept(path: string, tree: KeptValue | undefined): boolean {

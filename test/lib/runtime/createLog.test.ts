@@ -2,7 +2,8 @@ import assert from "node:assert/strict";
 import { closeSync, openSync, writeSync } from "node:fs";
 import { describe, it } from "node:test";
 import { ApiError } from "../../../lib/kube/ApiError.ts";
-import { createLog, LogOutput } from "../../../lib/runtime/createLog.ts";
+import { createLog } from "../../../lib/runtime/createLog.ts";
+import { LogOutput } from "../../../lib/runtime/LogOutput.ts";
 
 const settle = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 

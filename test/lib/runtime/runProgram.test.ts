@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { EventEmitter } from "node:events";
 import { describe, it } from "node:test";
-import { ConfigurationError } from "../../../lib/runtime/exitCodes.ts";
+import { ConfigurationError } from "../../../lib/runtime/ConfigurationError.ts";
 import type { Log, LogFields } from "../../../lib/runtime/Log.ts";
 import { runProgram } from "../../../lib/runtime/runProgram.ts";
 

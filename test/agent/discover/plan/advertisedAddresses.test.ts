@@ -8,7 +8,7 @@ import type { PeerView } from "../../../../agent/PeerView.ts";
 import { isNamed } from "../../../../lib/contract/Peer.ts";
 import { staticPeers } from "../../../../lib/contract/settings/staticPeers.ts";
 import { objects } from "../objects.ts";
-import { picture } from "../viewOf.ts";
+import { viewOf } from "../viewOf.ts";
 
 const { balancer, endpoint, node, slice } = objects;
 
@@ -34,7 +34,7 @@ describe("the advertised address of a StellarNode", () => {
 
   it("may have its own port", () => {
     const slices = [sliceOfA("a")];
-    const at = (text: string): PeerView => picture({ nodes: [node("a", { advertise: text })], slices });
+    const at = (text: string): PeerView => viewOf({ nodes: [node("a", { advertise: text })], slices });
     assert.deepEqual(addresses(at("198.51.100.1:21625")), ["a@198.51.100.1:21625"]);
     for (const wrong of ["198.51.100.1:0", "198.51.100.1:", "198.51.100.1:1:1", "a.example:11625"])
       assert.deepEqual(reasons(at(wrong)), { a: "bad-advertise-address" });
@@ -48,7 +48,7 @@ describe("the advertised address of a StellarNode", () => {
         balancer(service, { namespace: "far", ingress: [{ ip: "203.0.113.8" }] }),
       ];
       const slices = [sliceOfA("a"), sliceOfA("a-public"), slice("other", [endpoint("10.0.0.9")])];
-      assert.deepEqual(addresses(picture({ nodes: [external], slices, services })), ["a@203.0.113.1:21625"]);
+      assert.deepEqual(addresses(viewOf({ nodes: [external], slices, services })), ["a@203.0.113.1:21625"]);
     }
   });
 
@@ -60,13 +60,13 @@ describe("the advertised address of a StellarNode", () => {
     const pods = [endpoint("10.0.0.1", { pod: "a-0" })];
     const slices = ["a", "c-public", "b-public"].map((name) => slice(name, pods));
     const at = (count: number): readonly string[] =>
-      addresses(picture({ nodes: [external], slices, services: services.toSpliced(count) }));
+      addresses(viewOf({ nodes: [external], slices, services: services.toSpliced(count) }));
     assert.deepEqual([1, 2, 3].map(at), [
       ["a@203.0.113.1:11625"],
       ["a@203.0.113.2:11625"],
       ["a@203.0.113.2:11625"],
     ]);
-    assert.deepEqual(addresses(picture({ nodes: [external], slices, services: services.toSpliced(1, 1) })), [
+    assert.deepEqual(addresses(viewOf({ nodes: [external], slices, services: services.toSpliced(1, 1) })), [
       "a@203.0.113.3:11625",
     ]);
   });
@@ -101,16 +101,16 @@ describe("the advertised address of a StellarNode", () => {
 
   it("is status.externalIp without a load balancer", () => {
     const nodes = [node("a", { advertise: "external", status: { externalIp: "203.0.113.7" } })];
-    const view = picture({ nodes, slices: [sliceOfA("a")], services: [balancer("a")] });
+    const view = viewOf({ nodes, slices: [sliceOfA("a")], services: [balancer("a")] });
     assert.deepEqual(addresses(view), ["a@203.0.113.7:11625"]);
-    assert.deepEqual(reasons(picture({ nodes: [external], slices: [sliceOfA("a")] })), {
+    assert.deepEqual(reasons(viewOf({ nodes: [external], slices: [sliceOfA("a")] })), {
       a: "no-external-ip",
     });
   });
 
   it("is dialed but not listed if the load balancer has only a hostname", () => {
     const services = [balancer("a", { port: 443, ingress: [{ hostname: "lb.example" }] })];
-    const view = picture({ nodes: [external], slices: [sliceOfA("a")], services });
+    const view = viewOf({ nodes: [external], slices: [sliceOfA("a")], services });
     assert.deepEqual([view.peers, addresses(view)], [[], ["a@lb.example:443"]]);
     assert.deepEqual(reasons(view), { a: "hostname-only" });
     assert.match(view.omissions[0]?.detail ?? "", /only a hostname, lb\.example: agents dial it/);
@@ -119,25 +119,25 @@ describe("the advertised address of a StellarNode", () => {
   it("comes with its pod's own, unless several validators claim it", () => {
     const advertising = (name: string): unknown => node(name, { advertise: "203.0.113.1" });
     const slices = [sliceOfA("a"), slice("b", [endpoint("10.0.0.2", { pod: "b-0" })])];
-    const { podAddresses } = picture({ nodes: [advertising("a"), node("b")], slices });
+    const { podAddresses } = viewOf({ nodes: [advertising("a"), node("b")], slices });
     assert.deepEqual([...(podAddresses ?? [])], [["203.0.113.1:11625", "10.0.0.1:11625"]]);
-    const contested = picture({ nodes: [advertising("a"), advertising("b")], slices });
+    const contested = viewOf({ nodes: [advertising("a"), advertising("b")], slices });
     assert.deepEqual([...(contested.podAddresses ?? [])], []);
     const [fixed] = staticPeers().parse("203.0.113.1:11625") ?? [];
     assert.ok(fixed && !isNamed(fixed));
-    const claimed = picture({ nodes: [advertising("a")], slices, staticPeers: [fixed] });
+    const claimed = viewOf({ nodes: [advertising("a")], slices, staticPeers: [fixed] });
     assert.deepEqual([...(claimed.podAddresses ?? [])], []);
-    const known = picture({ nodes: [advertising("a")], slices, staticPeers: [fixed], ownNamespace: "val" });
+    const known = viewOf({ nodes: [advertising("a")], slices, staticPeers: [fixed], ownNamespace: "val" });
     assert.deepEqual(known.podAddresses, podAddresses, "for agents of the same namespace");
   });
 
   it("comes with its pod's own, even if validators without a pod claim it", () => {
     const advertising = (namespace: string): unknown => node("a", { namespace, advertise: "203.0.113.1" });
     const nodes = [advertising("mallory"), advertising("val"), advertising("zoe")];
-    const { podAddresses } = picture({ nodes, slices: [sliceOfA("a")] });
+    const { podAddresses } = viewOf({ nodes, slices: [sliceOfA("a")] });
     assert.deepEqual([...(podAddresses ?? [])], [["203.0.113.1:11625", "10.0.0.1:11625"]]);
     const six = slice("a", [endpoint("fd00::1")], { namespace: "zoe", addressType: "IPv6" });
-    const hidden = picture({ nodes, slices: [sliceOfA("a"), six] });
+    const hidden = viewOf({ nodes, slices: [sliceOfA("a"), six] });
     assert.deepEqual([...(hidden.podAddresses ?? [])], [], "one with an IPv6 pod may be who answers there");
   });
 });
@@ -145,22 +145,22 @@ describe("the advertised address of a StellarNode", () => {
 describe("the advertised address of a Service", () => {
   it("may have a port, after an underscore in the label", () => {
     const labels = { ...testnet, [advertise]: "198.51.100.1_21625" };
-    assert.deepEqual(addresses(picture({ slices: [sliceOfA("core", labels)] })), ["a-0@198.51.100.1:21625"]);
+    assert.deepEqual(addresses(viewOf({ slices: [sliceOfA("core", labels)] })), ["a-0@198.51.100.1:21625"]);
   });
 
   it("is its own load balancer's", () => {
     const labels = { ...testnet, [advertise]: "external" };
     const services = [balancer("core", { port: 21_625, ingress: [{ ip: "203.0.113.1" }] })];
     const slices = [sliceOfA("core", labels)];
-    assert.deepEqual(addresses(picture({ slices, services })), ["a-0@203.0.113.1:21625"]);
-    assert.deepEqual(reasons(picture({ slices, services: [balancer("core")] })), { core: "no-external-ip" });
+    assert.deepEqual(addresses(viewOf({ slices, services })), ["a-0@203.0.113.1:21625"]);
+    assert.deepEqual(reasons(viewOf({ slices, services: [balancer("core")] })), { core: "no-external-ip" });
   });
 
   it("is that of its first pod by name, and the others are listed at their own", () => {
     const labels = { ...testnet, [advertise]: "203.0.113.1" };
     const listed = (...pods: readonly (readonly [string, string])[]): readonly string[] => {
       const endpoints = pods.map(([pod, ip]) => endpoint(ip, { pod, ready: pod !== "core-0" }));
-      return addresses(picture({ slices: [slice("core", endpoints, { labels })] }));
+      return addresses(viewOf({ slices: [slice("core", endpoints, { labels })] }));
     };
     const others = [
       ["core-1", "10.0.0.2"],
@@ -176,7 +176,7 @@ describe("a pod behind Services of two networks", () => {
   const futurenet = { ...testnet, "stellar-network": "Futurenet" };
 
   it("is left out with the reason", () => {
-    const view = picture({ slices: [sliceOfA("a", testnet), sliceOfA("b", futurenet)] });
+    const view = viewOf({ slices: [sliceOfA("a", testnet), sliceOfA("b", futurenet)] });
     assert.deepEqual([view.peers, reasons(view)], [[], { "a-0": "two-networks" }]);
     assert.match(
       view.omissions[0]?.detail ?? "",
@@ -188,7 +188,7 @@ describe("a pod behind Services of two networks", () => {
     const other = slice("c", [endpoint("10.0.0.3", { pod: "c-0" })], { labels: futurenet });
     const former = slice("b", [endpoint("10.0.0.7", { pod: "a-0" })], { labels: futurenet });
     const slices = [sliceOfA("a", testnet), former, other];
-    const view = picture({ slices });
+    const view = viewOf({ slices });
     assert.equal(view.peers.length, 2);
     assert.deepEqual(view.omissions, []);
   });
@@ -196,7 +196,7 @@ describe("a pod behind Services of two networks", () => {
   it("is left out if two StellarNodes have it", () => {
     const nodes = [node("a"), node("b", { network: "futurenet" })];
     const slices = nodes.map(({ metadata: { name = "" } }) => slice(name, [endpoint("10.0.0.1")]));
-    const view = picture({ nodes, slices });
+    const view = viewOf({ nodes, slices });
     assert.deepEqual([view.peers, reasons(view)], [[], { a: "two-networks", b: "two-networks" }]);
   });
 });

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { objects } from "../objects.ts";
-import { picture } from "../viewOf.ts";
+import { viewOf } from "../viewOf.ts";
 
 const { endpoint, node, slice } = objects;
 
@@ -30,7 +30,7 @@ describe("a namespace with more endpoints than the list can have", () => {
   ] as const)
     it(`has entries for 6,000 behind ${kind}, and one omission for the rest, in any order`, () => {
       const slices = [honest, ...crowd(70, labels)];
-      const view = picture({ slices, ...(nodes && { nodes }) });
+      const view = viewOf({ slices, ...(nodes && { nodes }) });
       assert.equal(view.peers.length + view.omissions.length, 1 + 6_000 + 1);
       assert.ok(view.peers.some(({ namespace }) => namespace === "val"));
       const rest = view.omissions.filter(({ detail }) => detail.includes("EndpointSlices"));
@@ -42,12 +42,12 @@ describe("a namespace with more endpoints than the list can have", () => {
           detail: "its namespace has more than 6000 endpoints; 10 EndpointSlices don't count",
         },
       ]);
-      assert.deepEqual(picture({ slices: slices.toReversed(), ...(nodes && { nodes }) }), view);
+      assert.deepEqual(viewOf({ slices: slices.toReversed(), ...(nodes && { nodes }) }), view);
     });
 
   it("has no such omission if it does not count", () => {
     const counted = { which: "enabled", names: new Set(["val"]) } as const;
-    const { omissions } = picture({ slices: [honest, ...crowd(70, testnet)], counted });
+    const { omissions } = viewOf({ slices: [honest, ...crowd(70, testnet)], counted });
     assert.deepEqual(new Set(omissions.map(({ reason }) => reason)), new Set(["namespace-not-enabled"]));
   });
 
@@ -59,7 +59,7 @@ describe("a namespace with more endpoints than the list can have", () => {
         { addressType: "IPv6", labels: testnet },
       ),
     );
-    const { peers } = picture({ slices: [...six, honest] });
+    const { peers } = viewOf({ slices: [...six, honest] });
     assert.equal(peers.length, 1);
   });
 });

@@ -4,7 +4,7 @@ import { objects } from "../objects.ts";
 import { planDialing } from "../../../../agent/apply/choose/planDialing.ts";
 import { parsePeerDocument } from "../../../../lib/contract/parsePeerDocument.ts";
 import { renderPeers } from "../../../../lib/contract/renderPeers.ts";
-import { picture } from "../viewOf.ts";
+import { viewOf } from "../viewOf.ts";
 
 const { endpoint, node, slice } = objects;
 
@@ -61,7 +61,7 @@ function ownSlice(address: string): unknown {
   return slice("core", [endpoint(address, { pod: "core-0" })], { labels: service });
 }
 
-function listed(view: ReturnType<typeof picture>): readonly string[] {
+function listed(view: ReturnType<typeof viewOf>): readonly string[] {
   return view.peers
     .map(
       ({ cluster = "here", name, namespace, peerString }) => `${cluster}:${namespace}/${name}@${peerString}`,
@@ -76,7 +76,7 @@ describe("validators of other clusters", () => {
       ciliumSlice("east", ["10.1.0.1"]),
       ciliumSlice("west", ["10.0.0.1"]),
     ];
-    const view = picture({ slices });
+    const view = viewOf({ slices });
     assert.deepEqual(listed(view), ["east:val/core@10.1.0.1:11625", "here:val/core-0@10.0.0.1:11625"]);
     assert.deepEqual(view.omissions, []);
   });
@@ -87,7 +87,7 @@ describe("validators of other clusters", () => {
       submarinerSlice("west", ["10.0.0.1", "10.0.0.9"], true),
       submarinerSlice("east", ["10.1.0.1"]),
     ];
-    assert.deepEqual(listed(picture({ slices })), [
+    assert.deepEqual(listed(viewOf({ slices })), [
       "east:val/core@10.1.0.1:11625",
       "here:val/core-0@10.0.0.1:11625",
     ]);
@@ -100,7 +100,7 @@ describe("validators of other clusters", () => {
       ciliumSlice("north", ["10.2.0.1"], { ...service, "stellar.org/node-type": "Horizon" }),
       ciliumSlice("south", ["10.3.0.1"], { ...service, "stellar.org/node-type": "" }),
     ];
-    assert.deepEqual(listed(picture({ nodes: [node("core")], slices })), [
+    assert.deepEqual(listed(viewOf({ nodes: [node("core")], slices })), [
       "east:val/core@10.1.0.1:11625",
       "here:val/core@10.0.0.1:11625",
     ]);
@@ -113,7 +113,7 @@ describe("validators of other clusters", () => {
       linkedSlice("east", "alpha", "10.1.0.1"),
       linkedSlice("west", "zeta", "10.1.0.1"),
     ];
-    assert.deepEqual(listed(picture({ slices })), [
+    assert.deepEqual(listed(viewOf({ slices })), [
       "east:core/alpha@10.1.0.1:11625",
       "north:val/core@10.1.0.1:11625",
       "west:core/zeta@10.1.0.1:11625",
@@ -121,14 +121,14 @@ describe("validators of other clusters", () => {
   });
 
   it("neither displace one of this cluster nor are displaced by it", () => {
-    const view = picture({ slices: [ownSlice("10.0.0.1"), linkedSlice("east", "alpha", "10.0.0.1")] });
+    const view = viewOf({ slices: [ownSlice("10.0.0.1"), linkedSlice("east", "alpha", "10.0.0.1")] });
     assert.deepEqual(listed(view), ["east:core/alpha@10.0.0.1:11625", "here:val/core-0@10.0.0.1:11625"]);
     assert.deepEqual(view.omissions, []);
   });
 
   it("stay when others claim their address, for any network and with or without a pod", () => {
     const slices = [linkedSlice("east", "alpha", "198.51.100.7"), ciliumSlice("east", ["198.51.100.7"])];
-    const before = listed(picture({ slices }));
+    const before = listed(viewOf({ slices }));
     const pod = slice("x", [endpoint("10.0.0.9", { pod: "x-0" })], { namespace: "mallory" });
     const fake = slice("x", [endpoint("198.51.100.7", { pod: "x-0" })], { namespace: "mallory" });
     for (const network of ["testnet", "futurenet"])
@@ -138,7 +138,7 @@ describe("validators of other clusters", () => {
         ["pod", [fake]],
       ] as const) {
         const nodes = [node("x", { namespace: "mallory", network, advertise })];
-        const view = picture({ nodes, slices: [...slices, ...claims] });
+        const view = viewOf({ nodes, slices: [...slices, ...claims] });
         assert.deepEqual(listed(view), [...before, "here:mallory/x@198.51.100.7:11625"].sort());
         assert.deepEqual(
           [...(view.podAddresses ?? [])],
@@ -159,13 +159,13 @@ describe("validators of other clusters", () => {
       linkedSlice("east", "alpha", "198.51.100.7"),
       { ...other, metadata: { ...other.metadata, labels } },
     ];
-    assert.ok(listed(picture({ slices })).includes("east:core/alpha@198.51.100.7:11625"));
+    assert.ok(listed(viewOf({ slices })).includes("east:core/alpha@198.51.100.7:11625"));
   });
 
   it("are not those that Submariner's broker keeps for all clusters", () => {
     const { metadata, ...rest } = submarinerSlice("east", ["10.1.0.1"]) as { readonly metadata: object };
     const kept = { ...rest, metadata: { ...metadata, namespace: "submariner-k8s-broker" } };
-    assert.deepEqual(picture({ slices: [ownSlice("10.0.0.1"), kept] }).peers.length, 1);
+    assert.deepEqual(viewOf({ slices: [ownSlice("10.0.0.1"), kept] }).peers.length, 1);
   });
 
   it("are listed once if a multi-cluster Service shows what a linked cluster lists", () => {
@@ -177,7 +177,7 @@ describe("validators of other clusters", () => {
     };
     const copy = { ...rest, metadata: { ...metadata, namespace: "core", labels } };
     const linked = linkedSlice("east", "alpha", "10.1.0.1");
-    assert.deepEqual(picture({ slices: [copy, linked] }).peers, picture({ slices: [linked] }).peers);
+    assert.deepEqual(viewOf({ slices: [copy, linked] }).peers, viewOf({ slices: [linked] }).peers);
   });
 
   it("count as one namespace behind its Services, however many clusters these name", () => {
@@ -192,7 +192,7 @@ describe("validators of other clusters", () => {
         labels: { ...service, "multicluster.kubernetes.io/source-cluster": `c${index}` },
       }),
     );
-    const { peers } = picture({ slices: [...honest, ...strangers] });
+    const { peers } = viewOf({ slices: [...honest, ...strangers] });
     const result = parsePeerDocument({ ...renderPeers(peers), revision: "1.1" });
     assert.ok(result.ok && result.document.peers.length === 120);
     for (const list of [peers, result.document.peers])
@@ -209,7 +209,7 @@ describe("validators of other clusters", () => {
       linkedSlice("east", "alpha", "10.1.0.1"),
       linkedSlice("east", "forged", "10.1.0.2", "mallory"),
     ];
-    const view = picture({ slices, counted });
+    const view = viewOf({ slices, counted });
     assert.deepEqual(listed(view), ["east:core/alpha@10.1.0.1:11625"]);
     assert.deepEqual(
       view.omissions.map(({ reason }) => reason),

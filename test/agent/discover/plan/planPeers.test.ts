@@ -4,7 +4,7 @@ import { isNamed, type Peer } from "../../../../lib/contract/Peer.ts";
 import { renderPeers } from "../../../../lib/contract/renderPeers.ts";
 import { staticPeers } from "../../../../lib/contract/settings/staticPeers.ts";
 import { objects } from "../objects.ts";
-import { picture } from "../viewOf.ts";
+import { viewOf } from "../viewOf.ts";
 
 const { node, slice, endpoint } = objects;
 
@@ -14,17 +14,17 @@ function parseStaticPeers(text: string, loopbackPeers = false): readonly Peer[] 
     ?.filter((peer) => !isNamed(peer));
 }
 
-function listed(view: ReturnType<typeof picture>): string[] {
+function listed(view: ReturnType<typeof viewOf>): string[] {
   return view.peers.map((peer) => `${peer.namespace}/${peer.name}@${peer.peerString}`);
 }
 
-function reasons(view: ReturnType<typeof picture>): Record<string, string> {
+function reasons(view: ReturnType<typeof viewOf>): Record<string, string> {
   return Object.fromEntries(view.omissions.map(({ name, reason }) => [name, reason]));
 }
 
 describe("planPeers from StellarNodes", () => {
   it("lists a validator with its pod's address, its Service's peer port, its network and its pod", () => {
-    const { omissions, peers } = picture({
+    const { omissions, peers } = viewOf({
       nodes: [node("a")],
       slices: [slice("a", [endpoint("10.0.0.1", { pod: "a-0" })])],
     });
@@ -45,7 +45,7 @@ describe("planPeers from StellarNodes", () => {
   });
 
   it("ignores the letter case of the node type, and omits other types", () => {
-    const view = picture({
+    const view = viewOf({
       nodes: [
         node("a", { nodeType: "VALIDATOR" }),
         node("b", { nodeType: "validator" }),
@@ -59,7 +59,7 @@ describe("planPeers from StellarNodes", () => {
   });
 
   it("lists unready pods, but no terminating ones", () => {
-    const view = picture({
+    const view = viewOf({
       nodes: [node("a"), node("b")],
       slices: [
         slice("a", [endpoint("10.0.0.1", { ready: false })]),
@@ -75,13 +75,13 @@ describe("planPeers from StellarNodes", () => {
       endpoint("10.0.0.1", { terminating: true, pod: "a-0" }),
       endpoint("10.0.0.9", { pod: "a-0" }),
     ];
-    assert.deepEqual(listed(picture({ nodes: [node("a")], slices: [slice("a", endpoints)] })), [
+    assert.deepEqual(listed(viewOf({ nodes: [node("a")], slices: [slice("a", endpoints)] })), [
       "val/a@10.0.0.9:11625",
     ]);
   });
 
   it("has a reason for every omitted StellarNode", () => {
-    const view = picture({
+    const view = viewOf({
       nodes: [
         node("bare", { network: null }),
         node("empty"),
@@ -121,7 +121,7 @@ describe("planPeers from StellarNodes", () => {
       [six, four],
       [four, six],
     ]) {
-      const view = picture({ nodes: [node("a")], slices });
+      const view = viewOf({ nodes: [node("a")], slices });
       assert.deepEqual(listed(view), ["val/a@10.0.0.1:11625"]);
       assert.deepEqual(view.omissions, []);
     }
@@ -134,12 +134,12 @@ describe("planPeers from StellarNodes", () => {
       slice("a-headless", [endpoint("10.0.0.3")]),
       slice("a-service", [endpoint("10.0.0.4")]),
     ];
-    assert.deepEqual(listed(picture({ nodes: [node("a")], slices })), ["val/a@10.0.0.1:11625"]);
+    assert.deepEqual(listed(viewOf({ nodes: [node("a")], slices })), ["val/a@10.0.0.1:11625"]);
   });
 
   it("lists a pod once if two slices of its Service have it", () => {
     const slices = ["a-1", "a-2"].map((name) => slice("a", [endpoint("10.0.0.1", { pod: "a-0" })], { name }));
-    assert.deepEqual(listed(picture({ nodes: [node("a")], slices })), ["val/a@10.0.0.1:11625"]);
+    assert.deepEqual(listed(viewOf({ nodes: [node("a")], slices })), ["val/a@10.0.0.1:11625"]);
   });
 
   it("uses a pod's latest address if two slices of its Service differ", () => {
@@ -149,7 +149,7 @@ describe("planPeers from StellarNodes", () => {
       [stale, fresh],
       [fresh, stale],
     ])
-      assert.deepEqual(listed(picture({ nodes: [node("a")], slices })), ["val/a@10.0.0.9:11625"]);
+      assert.deepEqual(listed(viewOf({ nodes: [node("a")], slices })), ["val/a@10.0.0.9:11625"]);
   });
 
   it("lists a validator once, at its current pod, however many pods its Service selects", () => {
@@ -162,22 +162,22 @@ describe("planPeers from StellarNodes", () => {
         resourceVersion: "100",
       }),
     ]);
-    const view = picture({ nodes: names.map((name) => node(name)), slices });
+    const view = viewOf({ nodes: names.map((name) => node(name)), slices });
     assert.deepEqual(
       listed(view),
       names.map((name) => `val/${name}@10.0.0.9:11625`),
     );
     assert.deepEqual(view.omissions, []);
-    assert.deepEqual(picture({ nodes: names.map((name) => node(name)), slices: slices.toReversed() }), view);
+    assert.deepEqual(viewOf({ nodes: names.map((name) => node(name)), slices: slices.toReversed() }), view);
   });
 
   it("lists the validator's own pod, not a read replica or a Job that its Service also selects", () => {
     for (const other of ["a-read-0", "a-snap-push-x7k2p"]) {
       const pods = [endpoint("10.0.0.2", { pod: other }), endpoint("10.0.0.9", { pod: "a-0", ready: false })];
-      assert.deepEqual(listed(picture({ nodes: [node("a")], slices: [slice("a", pods)] })), [
+      assert.deepEqual(listed(viewOf({ nodes: [node("a")], slices: [slice("a", pods)] })), [
         "val/a@10.0.0.9:11625",
       ]);
-      const alone = picture({ nodes: [node("a")], slices: [slice("a", pods.slice(0, 1))] });
+      const alone = viewOf({ nodes: [node("a")], slices: [slice("a", pods.slice(0, 1))] });
       assert.deepEqual([alone.peers, alone.omissions[0]?.reason], [[], "no-address"]);
     }
   });
@@ -187,7 +187,7 @@ describe("planPeers from StellarNodes", () => {
     const nodes = ["a", "b", "c"].map((name) => node(name));
     const emptied = slice("b", []);
     const shared = slice("stellar-validators", pods);
-    const view = picture({ nodes, slices: [emptied, shared] });
+    const view = viewOf({ nodes, slices: [emptied, shared] });
     assert.deepEqual(listed(view), ["val/a@10.0.0.1:11625", "val/b@10.0.0.2:11625"]);
     assert.deepEqual(
       view.omissions.map(({ name, reason }) => `${name} ${reason}`),
@@ -196,15 +196,15 @@ describe("planPeers from StellarNodes", () => {
     const admin = slice("a", pods.slice(0, 1), { ports: [{ name: "http", port: 11_626 }] });
     const readers = slice("b", pods.slice(2));
     const ipv6 = slice("a", [endpoint("2001:db8::1", { pod: "a-0" })], { name: "a-6", addressType: "IPv6" });
-    assert.deepEqual(picture({ nodes, slices: [admin, readers, ipv6, shared] }).peers, view.peers);
+    assert.deepEqual(viewOf({ nodes, slices: [admin, readers, ipv6, shared] }).peers, view.peers);
     const elsewhere = slice("stellar-validators", pods, { namespace: "two" });
     const metrics = slice("metrics", pods, { ports: [{ name: "http", port: 11_626 }] });
-    assert.deepEqual(picture({ nodes, slices: [elsewhere, metrics] }).peers, []);
+    assert.deepEqual(viewOf({ nodes, slices: [elsewhere, metrics] }).peers, []);
   });
 
   it("lists the pod to which a blue/green upgrade has moved the validator", () => {
     const pods = ["a-read-0", "a-green-0"].map((pod, index) => endpoint(`10.0.0.${index}`, { pod }));
-    assert.deepEqual(listed(picture({ nodes: [node("a")], slices: [slice("a", pods)] })), [
+    assert.deepEqual(listed(viewOf({ nodes: [node("a")], slices: [slice("a", pods)] })), [
       "val/a@10.0.0.1:11625",
     ]);
   });
@@ -215,13 +215,13 @@ describe("planPeers from StellarNodes", () => {
       name: "a-2",
       resourceVersion: "100",
     });
-    const view = picture({ nodes: [node("a", { advertise: "198.51.100.9" })], slices: [gone, here] });
+    const view = viewOf({ nodes: [node("a", { advertise: "198.51.100.9" })], slices: [gone, here] });
     assert.deepEqual([...(view.podAddresses ?? [])], [["198.51.100.9:11625", "10.0.0.9:11625"]]);
   });
 
   it("separates hostNetwork pods that share an address", () => {
     const ports = (port: number): unknown => [{ name: "peer", port, protocol: "TCP" }];
-    const view = picture({
+    const view = viewOf({
       nodes: [node("a"), node("b")],
       slices: [
         slice("a", [endpoint("192.168.1.5")], { ports: ports(11_625) }),
@@ -232,7 +232,7 @@ describe("planPeers from StellarNodes", () => {
   });
 
   it("separates namespaces and networks", () => {
-    const view = picture({
+    const view = viewOf({
       nodes: [node("a"), node("a", { namespace: "two", network: "Mainnet" })],
       slices: [slice("a", [endpoint("10.0.0.1")]), slice("a", [endpoint("10.0.0.2")], { namespace: "two" })],
     });
@@ -247,7 +247,7 @@ describe("planPeers from StellarNodes", () => {
 
   it("separates private networks that the operator calls by the same name", () => {
     const names = ["a", "b", "c", "d", "e", "f"];
-    const view = picture({
+    const view = viewOf({
       nodes: [
         node("a", { network: "custom", passphrase: "Harbour ; 2026" }),
         node("b", { network: { Custom: "custom" }, passphrase: "Harbour ; 2026" }),
@@ -275,7 +275,7 @@ describe("planPeers from StellarNodes", () => {
   it("advertises exactly what is asked for: the pod, the external address or a given one", () => {
     const external = { externalIp: "203.0.113.7" };
     const names = ["pod", "external", "given", "unset", "hostname", "wrong", "nobody"];
-    const view = picture({
+    const view = viewOf({
       nodes: [
         node("pod", { advertise: "pod", status: external }),
         node("external", { advertise: "External", status: external }),
@@ -323,7 +323,7 @@ describe("planPeers from StellarNodes", () => {
         slice("pod", [endpoint(ip)]),
         slice("two", [endpoint(ip), endpoint("10.0.0.2", { pod: "two-0" })]),
       ];
-      const view = picture({ nodes, slices });
+      const view = viewOf({ nodes, slices });
       assert.deepEqual(listed(view), ["val/two@10.0.0.2:11625"]);
       const reason = "special-address";
       assert.deepEqual(reasons(view), { advertised: reason, external: reason, pod: reason });
@@ -331,26 +331,26 @@ describe("planPeers from StellarNodes", () => {
         assert.match(detail, new RegExp(`: ${ip} is an? |: ${ip} is the `));
       const labels = { "stellar-network": "Testnet" };
       const labeled = slice("two", [endpoint(ip), endpoint("10.0.0.2", { pod: "two-0" })], { labels });
-      assert.deepEqual(listed(picture({ slices: [labeled] })), ["val/two-0@10.0.0.2:11625"]);
+      assert.deepEqual(listed(viewOf({ slices: [labeled] })), ["val/two-0@10.0.0.2:11625"]);
       assert.equal(parseStaticPeers(`${ip}:11625`), undefined);
     }
   });
 
   it("lists addresses in 240.0.0.0/4, which some clouds give to pods", () => {
-    const view = picture({ nodes: [node("a")], slices: [slice("a", [endpoint("240.10.0.1")])] });
+    const view = viewOf({ nodes: [node("a")], slices: [slice("a", [endpoint("240.10.0.1")])] });
     assert.deepEqual(listed(view), ["val/a@240.10.0.1:11625"]);
   });
 
   it("lists loopback addresses, but no other special ones, if all validators share one machine", () => {
     const slices = [slice("a", [endpoint("127.0.0.1")]), slice("b", [endpoint("169.254.0.1")])];
-    const view = picture({ nodes: [node("a"), node("b")], slices, loopbackPeers: true });
+    const view = viewOf({ nodes: [node("a"), node("b")], slices, loopbackPeers: true });
     assert.deepEqual(listed(view), ["val/a@127.0.0.1:11625"]);
     assert.equal(parseStaticPeers("127.0.0.1:11625", true)?.length, 1);
     assert.equal(parseStaticPeers("169.254.0.1:11625", true), undefined);
   });
 
   it("lists static peers without a network, even if another entry claims their address", () => {
-    const view = picture({
+    const view = viewOf({
       nodes: [node("a", { advertise: "192.0.2.2", network: "zz" })],
       staticPeers: parseStaticPeers("192.0.2.2:11625") ?? [],
     });
@@ -365,11 +365,11 @@ describe("planPeers with too many validators for a ConfigMap", () => {
     Array.from({ length: count }, (_, index) =>
       node(`v${index}`, { namespace, advertise: `10.1.${index >> 8}.${index & 255}` }),
     );
-  const bytesOf = (view: ReturnType<typeof picture>): number =>
+  const bytesOf = (view: ReturnType<typeof viewOf>): number =>
     Object.values(renderPeers(view.peers)).reduce((sum, value) => sum + Buffer.byteLength(value), 0);
 
   it("lists as many as possible, and omits the rest as too many", () => {
-    const view = picture({ nodes: [...crowd(6_000, "crowd"), node("a"), ...crowd(10, "few")] });
+    const view = viewOf({ nodes: [...crowd(6_000, "crowd"), node("a"), ...crowd(10, "few")] });
     assert.ok(bytesOf(view) <= 1024 * 1024 - 33, "the revision does not fit");
     assert.ok(bytesOf(view) > 1024 * 1024 - 2_048, `only ${bytesOf(view)} bytes are used`);
     const excess = view.omissions.filter(({ reason }) => reason === "list-full");
@@ -392,7 +392,7 @@ describe("planPeers from EndpointSlices", () => {
       endpoint("10.0.0.2", { pod: "core-1" }),
       endpoint("10.0.0.1", { pod: "core-0", ready: false }),
     ];
-    const view = picture({ slices: [slice("core", endpoints, { labels: testnet })] });
+    const view = viewOf({ slices: [slice("core", endpoints, { labels: testnet })] });
     assert.deepEqual(listed(view), ["val/core-0@10.0.0.1:11625", "val/core-1@10.0.0.2:11625"]);
     assert.equal(view.peers[0]?.network, "testnet");
     assert.equal(view.peers[0]?.networkPassphrase, "Test SDF Network ; September 2015");
@@ -407,7 +407,7 @@ describe("planPeers from EndpointSlices", () => {
       [one, two],
       [two, one],
     ])
-      assert.deepEqual(listed(picture({ slices })), ["val/core-0@198.51.100.1:11625"]);
+      assert.deepEqual(listed(viewOf({ slices })), ["val/core-0@198.51.100.1:11625"]);
   });
 
   it("uses the latest address of a pod if two Services differ", () => {
@@ -423,7 +423,7 @@ describe("planPeers from EndpointSlices", () => {
       [stale, fresh],
       [fresh, stale],
     ])
-      assert.deepEqual(listed(picture({ slices })), ["val/core-0@10.0.0.9:11625"]);
+      assert.deepEqual(listed(viewOf({ slices })), ["val/core-0@10.0.0.9:11625"]);
   });
 
   it("stays with one of two Services that give a pod two ports, whichever was written last", () => {
@@ -436,7 +436,7 @@ describe("planPeers from EndpointSlices", () => {
         slice("a", [endpoint("10.0.0.1", { pod: "core-0" })], { labels: testnet, resourceVersion: a }),
         slice("b", [endpoint("10.0.0.1", { pod: "core-0" })], { labels: testnet, resourceVersion: b, ports }),
       ];
-      assert.deepEqual(listed(picture({ slices })), ["val/core-0@10.0.0.1:11625"]);
+      assert.deepEqual(listed(viewOf({ slices })), ["val/core-0@10.0.0.1:11625"]);
     }
   });
 
@@ -451,7 +451,7 @@ describe("planPeers from EndpointSlices", () => {
       ["100", "99"],
     ] as const) {
       const slices = [advertising("a", "198.51.100.2", a), advertising("b", "198.51.100.1", b)];
-      assert.deepEqual(listed(picture({ slices })), ["val/core-0@198.51.100.2:11625"]);
+      assert.deepEqual(listed(viewOf({ slices })), ["val/core-0@198.51.100.2:11625"]);
     }
   });
 
@@ -459,7 +459,7 @@ describe("planPeers from EndpointSlices", () => {
     const at = (service: string, ip: string, resourceVersion: string): unknown =>
       slice(service, [endpoint(ip, { pod: "core-0" })], { labels: testnet, resourceVersion });
     const slices = [at("a", "10.0.0.1", "98"), at("b", "10.0.0.9", "99"), at("c", "10.0.0.1", "100")];
-    assert.deepEqual(listed(picture({ slices })), ["val/core-0@10.0.0.1:11625"]);
+    assert.deepEqual(listed(viewOf({ slices })), ["val/core-0@10.0.0.1:11625"]);
   });
 
   it("separates pods with the same name or address in two namespaces", () => {
@@ -470,7 +470,7 @@ describe("planPeers from EndpointSlices", () => {
       at("two", "10.0.0.2", "core-0"),
       at("two", "10.0.0.1", "core-1"),
     ];
-    assert.deepEqual(listed(picture({ slices })), [
+    assert.deepEqual(listed(viewOf({ slices })), [
       "one/core-0@10.0.0.1:11625",
       "two/core-0@10.0.0.2:11625",
       "two/core-1@10.0.0.1:11625",
@@ -486,7 +486,7 @@ describe("planPeers from EndpointSlices", () => {
       labels: testnet,
       resourceVersion: "100",
     });
-    assert.deepEqual(listed(picture({ slices: [gone, here] })), ["val/core-9@10.0.0.1:11625"]);
+    assert.deepEqual(listed(viewOf({ slices: [gone, here] })), ["val/core-9@10.0.0.1:11625"]);
   });
 
   it("reads a Service's labels from its latest slice", () => {
@@ -500,12 +500,12 @@ describe("planPeers from EndpointSlices", () => {
       labels: testnet,
       resourceVersion: "100",
     });
-    const { peers } = picture({ slices: [former, current] });
+    const { peers } = viewOf({ slices: [former, current] });
     assert.deepEqual(new Set(peers.map(({ network }) => network)), new Set(["testnet"]));
   });
 
   it("uses the Service's name for each address without a pod", () => {
-    const view = picture({
+    const view = viewOf({
       slices: [slice("core", [endpoint("10.0.0.2"), endpoint("10.0.0.1")], { labels: testnet })],
     });
     assert.deepEqual(listed(view), ["val/core@10.0.0.1:11625", "val/core@10.0.0.2:11625"]);
@@ -513,12 +513,12 @@ describe("planPeers from EndpointSlices", () => {
 
   it("recognizes the port core-peer of SDF's chart", () => {
     const ports = [{ name: "core-peer", port: 11_655 }];
-    const view = picture({ slices: [slice("core", [endpoint("10.0.0.1")], { labels: testnet, ports })] });
+    const view = viewOf({ slices: [slice("core", [endpoint("10.0.0.1")], { labels: testnet, ports })] });
     assert.deepEqual(listed(view), ["val/core@10.0.0.1:11655"]);
   });
 
   it("has a reason for every omitted Service", () => {
-    const view = picture({
+    const view = viewOf({
       slices: [
         slice("horizon", [endpoint("10.0.0.1")], {
           labels: { ...testnet, "stellar.org/node-type": "Horizon" },

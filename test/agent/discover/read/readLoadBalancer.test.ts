@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import * as fc from "fast-check";
 import { keptFields } from "../../../../agent/keptFields.ts";
-import { keepFields } from "../../../../lib/kube/ObjectFilter.ts";
+import { keepFields } from "../../../../lib/kube/keepFields.ts";
 import { readLoadBalancer } from "../../../../agent/discover/read/readLoadBalancer.ts";
 import { objects } from "../objects.ts";
 

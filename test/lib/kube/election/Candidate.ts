@@ -15,7 +15,7 @@ export interface CandidateOptions {
   readonly create?: boolean;
   readonly lease?: { readonly namespace: string; readonly name: string };
   readonly timing?: ElectionTiming;
-  readonly stands?: () => boolean;
+  readonly isCandidate?: () => boolean;
   readonly heartbeat?: Heartbeat;
   readonly work?: (term: ElectionTerm, signal: AbortSignal) => Promise<void>;
 }
@@ -44,7 +44,7 @@ export class Candidate {
       random: options.random ?? { next: () => 0.5 },
       lease: options.lease ?? { namespace: "stellar-system", name: "stellar-peers" },
       ...(options.timing ? { timing: options.timing } : {}),
-      ...(options.stands ? { stands: options.stands } : {}),
+      ...(options.isCandidate ? { isCandidate: options.isCandidate } : {}),
       ...(options.heartbeat ? { heartbeat: options.heartbeat } : {}),
       onChange: (leadership) => this.told.push(leadership),
       lead: async (term, signal) => {

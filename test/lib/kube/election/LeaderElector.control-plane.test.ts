@@ -143,7 +143,7 @@ describe("LeaderElector on a real API server", { skip: control.skip }, () => {
     await edit({ holderIdentity: "gone", leaseDurationSeconds: 3, leaseTransitions: 4 });
     const random = { next: () => 0 };
     const lease = { namespace, name: "election" };
-    const options = { api, clock, random, lease, timing: quickTiming, stands: () => false };
+    const options = { api, clock, random, lease, timing: quickTiming, isCandidate: () => false };
     const standby = new Candidate({ ...options, identity: "standby" }).start();
     candidates.push(standby);
     const followed = await eventually("it follows", patience, () => standby.told[0]);

@@ -55,7 +55,7 @@ function candidate(identity: string, options: Partial<CandidateOptions> = {}): C
 
 /** By default, a standby reads the Lease in the middle of each minute. */
 function standby(identity: string, options: Partial<CandidateOptions> = {}): Candidate {
-  return candidate(identity, { stands: () => false, ...options });
+  return candidate(identity, { isCandidate: () => false, ...options });
 }
 
 function count(...verbs: readonly RecordedCall["verb"][]): number {
@@ -246,11 +246,11 @@ describe("LeaderElector on standby", () => {
 
   it("becomes a candidate at once when chosen", async () => {
     open({});
-    let stands = false;
-    const one = standby("one", { stands: () => stands });
+    let isCandidate = false;
+    const one = standby("one", { isCandidate: () => isCandidate });
     await clock.advance(1000);
     assert.equal(api.calls.length, 0);
-    stands = true;
+    isCandidate = true;
     one.elector.notify();
     await clock.advance(1);
     assert.equal(api.watching, 1);
@@ -260,12 +260,12 @@ describe("LeaderElector on standby", () => {
 
   it("takes a Lease only after it was unchanged for 15 s as a candidate", async () => {
     open({ holderIdentity: "gone", leaseDurationSeconds: 15 });
-    let stands = false;
-    const one = standby("one", { stands: () => stands });
+    let isCandidate = false;
+    const one = standby("one", { isCandidate: () => isCandidate });
     await clock.advance(31_000);
     renew("gone");
     await clock.advance(13_000);
-    stands = true;
+    isCandidate = true;
     one.elector.notify();
     await clock.advance(14_900);
     assert.equal(count("update"), 0);
@@ -276,11 +276,11 @@ describe("LeaderElector on standby", () => {
   it("ends its watch when no longer chosen", async () => {
     open();
     renew("leader");
-    let stands = true;
-    const one = candidate("one", { stands: () => stands });
+    let isCandidate = true;
+    const one = candidate("one", { isCandidate: () => isCandidate });
     await clock.advance(100);
     assert.equal(api.watching, 1);
-    stands = false;
+    isCandidate = false;
     one.elector.notify();
     await clock.advance(1);
     assert.equal(api.watching, 0);
@@ -290,10 +290,10 @@ describe("LeaderElector on standby", () => {
 
   it("leads until it loses the Lease when no longer chosen", async () => {
     open({});
-    let stands = true;
-    const one = candidate("one", { stands: () => stands });
+    let isCandidate = true;
+    const one = candidate("one", { isCandidate: () => isCandidate });
     await clock.advance(1000);
-    stands = false;
+    isCandidate = false;
     one.elector.notify();
     await clock.advance(10 * minute);
     assert.ok(one.acting);

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { afterEach, describe, it } from "node:test";
 import { ApiError } from "../../../../lib/kube/ApiError.ts";
 import type { Lease, LeaseSpec } from "../../../../lib/kube/election/Lease.ts";
-import { StandAsideError } from "../../../../lib/kube/election/TermEnd.ts";
+import { StepDownError } from "../../../../lib/kube/election/StepDownError.ts";
 import { Heartbeat } from "../../../../lib/runtime/Heartbeat.ts";
 import { peersObjects } from "../../../lab/peersObjects.ts";
 import { TroubledApi } from "../../../lab/TroubledApi.ts";
@@ -374,7 +374,7 @@ describe("LeaderElector", () => {
   it("stands aside for as long as its work asks, with a heartbeat, and leaves the Lease to others", async () => {
     open({});
     const heartbeat = new Heartbeat("election", clock, 5001);
-    const refused = new StandAsideError("refused", 10 * 60_000);
+    const refused = new StepDownError("refused", 10 * 60_000);
     const a = candidate("a", { heartbeat, work: () => Promise.reject(refused) });
     await clock.advance(1000);
     assert.equal(stored()?.holderIdentity, "");

@@ -142,7 +142,7 @@ for (const protocol of Object.keys(protocols) as (keyof typeof protocols)[])
       const transport = new KubeTransport(server.url, systemClock);
       const [tls = {}] = materials;
       await ask(transport, "/hang", tls);
-      transport.doubt();
+      transport.checkConnection();
       assert.equal(await ask(transport, "/next", tls), "/next");
       transport.close();
       await eventually("none is left", patience, () => server.sockets.size === 0);

@@ -4,7 +4,7 @@ import type { Peer } from "../../../../lib/contract/Peer.ts";
 import type { ApiError } from "../../../../lib/kube/ApiError.ts";
 import type { Collection, KubeApi, WatchEvent, WatchOptions } from "../../../../lib/kube/KubeApi.ts";
 import type { EndpointSlice, KubeObject } from "../../../../lib/kube/KubeObject.ts";
-import { picture } from "../../../agent/discover/viewOf.ts";
+import { viewOf } from "../../../agent/discover/viewOf.ts";
 import { makeStored } from "../../../agent/publish/makeStored.ts";
 import { applyLink } from "../../../lab/applyLink.ts";
 import { type ApiCall, InterceptedApi, type MakeCall } from "../../../lab/InterceptedApi.ts";
@@ -135,7 +135,7 @@ export class LinkedSceneCluster {
   /** The validators of other clusters, as agents here see them: `CLUSTER:NAMESPACE/NAME@ADDRESS`. */
   async foreigners(): Promise<readonly string[]> {
     const slices = await this.slices();
-    return picture({ nodes: [], slices, counted: { which: "enabled", names: new Set() } }).peers.map(
+    return viewOf({ nodes: [], slices, counted: { which: "enabled", names: new Set() } }).peers.map(
       ({ cluster, name, namespace: where, peerString }) => `${cluster}:${where}/${name}@${peerString}`,
     );
   }

@@ -2,7 +2,7 @@ import { hash } from "node:crypto";
 import { configMapKeys } from "../../../../lib/contract/names.ts";
 import { parseRevision, type Revision } from "../../../../lib/contract/revision.ts";
 import type { ConfigMap, KubeObject } from "../../../../lib/kube/KubeObject.ts";
-import { keepFields, keptMetadata } from "../../../../lib/kube/ObjectFilter.ts";
+import { keepFields, keptMetadata } from "../../../../lib/kube/keepFields.ts";
 import { copiedAnnotations, isCanonical } from "./listIntegrity.ts";
 
 /** What the provisioner keeps of a copy: a few hundred characters, as there are hundreds of copies of up to 1 MiB. */

@@ -1,0 +1,16 @@
+/** Metrics of discovery. */
+export interface DiscoveryMetrics {
+  /** A new picture: peers by network, and omitted validators by reason. */
+  viewUpdated(
+    peersByNetwork: ReadonlyMap<string, number>,
+    omissionsByReason: ReadonlyMap<string, number>,
+  ): void;
+  /** Milliseconds since the picture last matched the API, reported at each check; infinite without a picture. */
+  aged(milliseconds: number): void;
+  /** The peers of the picture changed. */
+  changed(): void;
+  /** Requests for `kind` started to fail, or work again. */
+  failing(kind: string, failing: boolean): void;
+  /** Discovery now uses this source. */
+  sourceChanged(source: "stellarnodes" | "endpointslices"): void;
+}
