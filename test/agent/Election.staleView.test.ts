@@ -16,11 +16,11 @@ import { MemoryApi } from "../lab/memory-api/MemoryApi.ts";
 import { openPeersObjects } from "../lab/memory-api/openNamespace.ts";
 import { peersObjects } from "../lab/peersObjects.ts";
 import { TroubledApi } from "../lab/TroubledApi.ts";
-import { SeededRandom } from "../simulation/SeededRandom.ts";
+import { SeededRandom } from "../lab/simulated/SeededRandom.ts";
 import { RecordedLog } from "../lab/RecordedLog.ts";
 import { VirtualClock } from "../lab/VirtualClock.ts";
-import { objects } from "./discover/objects.ts";
-import { makePeer } from "./publish/makePeer.ts";
+import { objects } from "../lab/fixtures/objects.ts";
+import { makePeer } from "../lab/fixtures/makePeer.ts";
 
 const minute = 60_000;
 const namespace = "val";

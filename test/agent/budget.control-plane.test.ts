@@ -3,7 +3,7 @@ import { after, before, describe, it } from "node:test";
 import { setTimeout as pass } from "node:timers/promises";
 import { useControlPlane } from "../control-plane/useControlPlane.ts";
 import { eventually, longPatience } from "../lab/eventually.ts";
-import { MeasuredLink } from "../webhook/provision/links/MeasuredLink.ts";
+import { MeasuredLink } from "../lab/scenes/MeasuredLink.ts";
 import { AgentsOnServer } from "../lab/fleet/AgentsOnServer.ts";
 import { AuditLog } from "../lab/fleet/AuditLog.ts";
 import type { AuditedRequest } from "../lab/fleet/AuditLog.ts";

@@ -19,8 +19,8 @@ import { peersObjects } from "../lab/peersObjects.ts";
 import { RecordedLog } from "../lab/RecordedLog.ts";
 import { slicesOfService } from "../lab/slicesOfService.ts";
 import { VirtualClock } from "../lab/VirtualClock.ts";
-import { SeededRandom } from "../simulation/SeededRandom.ts";
-import { emptyCluster, provisionSettings } from "../webhook/provision/emptyCluster.ts";
+import { SeededRandom } from "../lab/simulated/SeededRandom.ts";
+import { emptyCluster, provisionSettings } from "../lab/fixtures/emptyCluster.ts";
 
 const minute = 60_000;
 const testnet = "Test SDF Network ; September 2015";

@@ -9,12 +9,12 @@ import { renderPeers } from "../../lib/contract/renderPeers.ts";
 import { ApiError } from "../../lib/kube/ApiError.ts";
 import { TroubledApi } from "../lab/TroubledApi.ts";
 import { VirtualClock } from "../lab/VirtualClock.ts";
-import { ApplierScene } from "./apply/ApplierScene.ts";
-import { objects } from "./discover/objects.ts";
-import { viewOf } from "./discover/viewOf.ts";
+import { ApplierScene } from "../lab/scenes/ApplierScene.ts";
+import { objects } from "../lab/fixtures/objects.ts";
+import { viewOf } from "../lab/fixtures/viewOf.ts";
 import { RunningDiscovery } from "./discover/RunningDiscovery.ts";
-import { makePeer } from "./publish/makePeer.ts";
-import { makeStored } from "./publish/makeStored.ts";
+import { makePeer } from "../lab/fixtures/makePeer.ts";
+import { makeStored } from "../lab/fixtures/makeStored.ts";
 
 const { namespace, node, slice, endpoint } = objects;
 

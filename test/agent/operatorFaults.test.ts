@@ -10,14 +10,14 @@ import { FakeCore } from "../lab/fake-core/FakeCore.ts";
 import { FakeNetwork } from "../lab/fake-core/FakeNetwork.ts";
 import { peersObjects } from "../lab/peersObjects.ts";
 import { TroubledApi } from "../lab/TroubledApi.ts";
-import { Candidate } from "../lib/kube/election/Candidate.ts";
+import { Candidate } from "../lab/scenes/Candidate.ts";
 import { RecordedLog } from "../lab/RecordedLog.ts";
 import { VirtualClock } from "../lab/VirtualClock.ts";
-import { ApplierScene } from "./apply/ApplierScene.ts";
-import { makePeer } from "./publish/makePeer.ts";
-import { makeStored } from "./publish/makeStored.ts";
-import { emptyCluster, provisionSettings } from "../webhook/provision/emptyCluster.ts";
-import { unasked } from "./publish/unasked.ts";
+import { ApplierScene } from "../lab/scenes/ApplierScene.ts";
+import { makePeer } from "../lab/fixtures/makePeer.ts";
+import { makeStored } from "../lab/fixtures/makeStored.ts";
+import { emptyCluster, provisionSettings } from "../lab/fixtures/emptyCluster.ts";
+import { unasked } from "../lab/fixtures/unasked.ts";
 
 const lease: Lease = {
   apiVersion: "coordination.k8s.io/v1",

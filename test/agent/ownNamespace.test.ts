@@ -13,11 +13,11 @@ import { peersObjects } from "../lab/peersObjects.ts";
 import { RecordedLog } from "../lab/RecordedLog.ts";
 import { TroubledApi } from "../lab/TroubledApi.ts";
 import { VirtualClock } from "../lab/VirtualClock.ts";
-import { makeValidator } from "./apply/makeValidator.ts";
+import { makeValidator } from "../lab/fixtures/makeValidator.ts";
 import { SelectionScene } from "./apply/SelectionScene.ts";
 import { readSetup } from "./discover/readSetup.ts";
 import { slicesOfService } from "../lab/slicesOfService.ts";
-import { objects } from "./discover/objects.ts";
+import { objects } from "../lab/fixtures/objects.ts";
 
 /** Runs the agent of live/v-0 beside a restored copy of its namespace. Returns whom it dials and how many it lists. */
 async function runBesideCopy(t: TestContext, namespaces: string): Promise<readonly unknown[]> {

@@ -14,7 +14,7 @@ import { ManagedProcess } from "../lab/stage/ManagedProcess.ts";
 import { eventually, longPatience, patience } from "../lab/eventually.ts";
 import { patientCall } from "../lab/neverAborted.ts";
 import { AgentsOnServer } from "../lab/fleet/AgentsOnServer.ts";
-import { FaultyProxy } from "../lib/kube/http/FaultyProxy.ts";
+import { FaultyProxy } from "../lab/servers/FaultyProxy.ts";
 
 const control = await useControlPlane(import.meta.url, { alone: true });
 

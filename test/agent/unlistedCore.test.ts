@@ -16,7 +16,7 @@ import { peersObjects } from "../lab/peersObjects.ts";
 import { TroubledApi } from "../lab/TroubledApi.ts";
 import { RecordedLog } from "../lab/RecordedLog.ts";
 import { VirtualClock } from "../lab/VirtualClock.ts";
-import { objects } from "./discover/objects.ts";
+import { objects } from "../lab/fixtures/objects.ts";
 
 const minute = 60_000;
 const passphrase = "Test SDF Network ; September 2015";

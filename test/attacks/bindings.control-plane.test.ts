@@ -6,8 +6,8 @@ import type { KubeObject, RoleBinding } from "../../lib/kube/KubeObject.ts";
 import type { Subject } from "../../webhook/provision/plan/ProvisionObservation.ts";
 import { useControlPlane } from "../control-plane/useControlPlane.ts";
 import { eventually, longPatience } from "../lab/eventually.ts";
-import { AttackedCluster } from "./AttackedCluster.ts";
-import { eventuallySays, outcome } from "./outcome.ts";
+import { AttackedCluster } from "../lab/scenes/AttackedCluster.ts";
+import { eventuallySays, outcome } from "../lab/outcome.ts";
 
 const control = await useControlPlane(import.meta.url);
 

@@ -5,9 +5,9 @@ import { labels } from "../../lib/contract/names.ts";
 import type { HttpKubeApi } from "../../lib/kube/http/HttpKubeApi.ts";
 import { useControlPlane } from "../control-plane/useControlPlane.ts";
 import { eventually, longPatience, patience } from "../lab/eventually.ts";
-import type { RunningProvisioner } from "../webhook/provision/RunningProvisioner.ts";
-import { AttackedCluster } from "./AttackedCluster.ts";
-import { outcome } from "./outcome.ts";
+import type { RunningProvisioner } from "../lab/scenes/RunningProvisioner.ts";
+import { AttackedCluster } from "../lab/scenes/AttackedCluster.ts";
+import { outcome } from "../lab/outcome.ts";
 
 const control = await useControlPlane(import.meta.url);
 /** Duration of the tenant's attack, in milliseconds. */

@@ -3,11 +3,11 @@ import { after, before, describe, it } from "node:test";
 import { annotations } from "../../lib/contract/names.ts";
 import type { HttpKubeApi } from "../../lib/kube/http/HttpKubeApi.ts";
 import type { KubeObject } from "../../lib/kube/KubeObject.ts";
-import { makePeer } from "../agent/publish/makePeer.ts";
-import { makeStored } from "../agent/publish/makeStored.ts";
+import { makePeer } from "../lab/fixtures/makePeer.ts";
+import { makeStored } from "../lab/fixtures/makeStored.ts";
 import { useControlPlane } from "../control-plane/useControlPlane.ts";
-import { AttackedCluster, type Caller } from "./AttackedCluster.ts";
-import { eventuallySays, outcome } from "./outcome.ts";
+import { AttackedCluster, type Caller } from "../lab/scenes/AttackedCluster.ts";
+import { eventuallySays, outcome } from "../lab/outcome.ts";
 import { secretToken } from "./secretToken.ts";
 
 const control = await useControlPlane(import.meta.url);

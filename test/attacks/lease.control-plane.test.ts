@@ -4,12 +4,12 @@ import { annotations } from "../../lib/contract/names.ts";
 import { parseRevision } from "../../lib/contract/revision.ts";
 import type { Lease } from "../../lib/kube/election/Lease.ts";
 import type { ConfigMap, KubeObject } from "../../lib/kube/KubeObject.ts";
-import { makePeer } from "../agent/publish/makePeer.ts";
-import { makeStored } from "../agent/publish/makeStored.ts";
+import { makePeer } from "../lab/fixtures/makePeer.ts";
+import { makeStored } from "../lab/fixtures/makeStored.ts";
 import { useControlPlane } from "../control-plane/useControlPlane.ts";
 import { eventually, patience } from "../lab/eventually.ts";
-import { AttackedCluster, type Caller } from "./AttackedCluster.ts";
-import { eventuallySays, outcome } from "./outcome.ts";
+import { AttackedCluster, type Caller } from "../lab/scenes/AttackedCluster.ts";
+import { eventuallySays, outcome } from "../lab/outcome.ts";
 
 const control = await useControlPlane(import.meta.url);
 

@@ -3,8 +3,8 @@ import { after, before, describe, it } from "node:test";
 import type { HttpKubeApi } from "../../lib/kube/http/HttpKubeApi.ts";
 import type { EndpointSlice } from "../../lib/kube/KubeObject.ts";
 import { useControlPlane } from "../control-plane/useControlPlane.ts";
-import { AttackedCluster } from "./AttackedCluster.ts";
-import { eventuallySays, outcome } from "./outcome.ts";
+import { AttackedCluster } from "../lab/scenes/AttackedCluster.ts";
+import { eventuallySays, outcome } from "../lab/outcome.ts";
 
 const control = await useControlPlane(import.meta.url);
 

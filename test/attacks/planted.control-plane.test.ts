@@ -3,12 +3,12 @@ import { after, before, describe, it } from "node:test";
 import { annotations, labels, names } from "../../lib/contract/names.ts";
 import type { HttpKubeApi } from "../../lib/kube/http/HttpKubeApi.ts";
 import type { ConfigMap } from "../../lib/kube/KubeObject.ts";
-import { makePeer } from "../agent/publish/makePeer.ts";
-import { makeStored } from "../agent/publish/makeStored.ts";
+import { makePeer } from "../lab/fixtures/makePeer.ts";
+import { makeStored } from "../lab/fixtures/makeStored.ts";
 import { useControlPlane } from "../control-plane/useControlPlane.ts";
 import { eventually, longPatience, patience } from "../lab/eventually.ts";
-import { AttackedCluster, type Caller } from "./AttackedCluster.ts";
-import { eventuallySays, outcome } from "./outcome.ts";
+import { AttackedCluster, type Caller } from "../lab/scenes/AttackedCluster.ts";
+import { eventuallySays, outcome } from "../lab/outcome.ts";
 
 const control = await useControlPlane(import.meta.url);
 

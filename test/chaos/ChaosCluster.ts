@@ -9,7 +9,7 @@ import { eventually, longPatience } from "../lab/eventually.ts";
 import { AgentRights } from "./AgentRights.ts";
 import { auditPolicy } from "./auditLog.ts";
 import type { SuspensionAsk } from "./findPresences.ts";
-import { PatientApi } from "./PatientApi.ts";
+import { PatientApi } from "../lab/PatientApi.ts";
 
 /** A stage for faults, with its own API server and etcd and two replicas of the webhook. */
 export class ChaosCluster extends Stage<StagedFakeCore> {

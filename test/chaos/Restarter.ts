@@ -2,7 +2,7 @@ import { systemClock } from "../../lib/runtime/Clock.ts";
 import type { RunningAgent } from "../lab/stage/Kubelet.ts";
 import type { ProcessCircumstances } from "../lab/stage/ManagedProcess.ts";
 import { eventually, longPatience } from "../lab/eventually.ts";
-import type { SeededRandom } from "../simulation/SeededRandom.ts";
+import type { SeededRandom } from "../lab/simulated/SeededRandom.ts";
 import type { ChaosCluster } from "./ChaosCluster.ts";
 
 /** Delay before a process is restarted, in milliseconds. */

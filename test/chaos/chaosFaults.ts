@@ -6,7 +6,7 @@ import type { RunningAgent } from "../lab/stage/Kubelet.ts";
 import type { ProcessCircumstances } from "../lab/stage/ManagedProcess.ts";
 import { peersObjects } from "../lab/peersObjects.ts";
 import type { TcpProxy } from "../lab/stage/TcpProxy.ts";
-import type { SeededRandom } from "../simulation/SeededRandom.ts";
+import type { SeededRandom } from "../lab/simulated/SeededRandom.ts";
 import { agentRights } from "./AgentRights.ts";
 import type { ChaosCluster } from "./ChaosCluster.ts";
 import type { Restarter } from "./Restarter.ts";

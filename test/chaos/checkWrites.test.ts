@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { makePeer } from "../agent/publish/makePeer.ts";
-import { makeStored } from "../agent/publish/makeStored.ts";
+import { makePeer } from "../lab/fixtures/makePeer.ts";
+import { makeStored } from "../lab/fixtures/makeStored.ts";
 import type { AuditedWrite } from "./auditLog.ts";
 import { checkWrites } from "./checkWrites.ts";
 import type { Presence } from "./findPresences.ts";

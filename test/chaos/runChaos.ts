@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { systemClock } from "../../lib/runtime/Clock.ts";
 import { eventually, longPatience } from "../lab/eventually.ts";
-import { SeededRandom } from "../simulation/SeededRandom.ts";
+import { SeededRandom } from "../lab/simulated/SeededRandom.ts";
 import { readAuditLog } from "./auditLog.ts";
 import { ChaosCluster } from "./ChaosCluster.ts";
 import { type ChaosFault, chaosFaults, type Scene } from "./chaosFaults.ts";

@@ -16,10 +16,10 @@ import { readLink } from "../../webhook/provision/links/readLink.ts";
 import { MemoryApi } from "../lab/memory-api/MemoryApi.ts";
 import { MemoryApiServer } from "../lab/memory-api/MemoryApiServer.ts";
 import { eventually, patience } from "../lab/eventually.ts";
-import { installation } from "./cluster/installation.ts";
+import { installation } from "../lab/fixtures/installation.ts";
 import { livePod } from "./explain/podObservation.ts";
-import { RecordedTerminal } from "./RecordedTerminal.ts";
-import { namespaceObject, peersConfigMap } from "./status/statusObservation.ts";
+import { RecordedTerminal } from "../lab/RecordedTerminal.ts";
+import { namespaceObject, peersConfigMap } from "../lab/fixtures/statusObservation.ts";
 
 const { signal } = new AbortController();
 const api = new MemoryApi({ clock: systemClock, longestToken: 24 * 3600 });

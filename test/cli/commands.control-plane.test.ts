@@ -13,7 +13,7 @@ import { exitCodes } from "../../lib/runtime/exitCodes.ts";
 import { useControlPlane } from "../control-plane/useControlPlane.ts";
 import { kubeconfigText } from "../lab/stage/kubeconfigText.ts";
 import { eventually, patience } from "../lab/eventually.ts";
-import { RecordedTerminal } from "./RecordedTerminal.ts";
+import { RecordedTerminal } from "../lab/RecordedTerminal.ts";
 
 const control = await useControlPlane(import.meta.url, { alone: true });
 

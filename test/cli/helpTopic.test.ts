@@ -4,7 +4,7 @@ import { findingCodes } from "../../cli/findingCodes.ts";
 import { helpTopic } from "../../cli/helpTopic.ts";
 import { runCommandLine } from "../../cli/runCommandLine.ts";
 import { readHelpTopics } from "../../tools/scripts/build/readHelpTopics.ts";
-import { RecordedTerminal } from "./RecordedTerminal.ts";
+import { RecordedTerminal } from "../lab/RecordedTerminal.ts";
 
 const topics = readHelpTopics();
 

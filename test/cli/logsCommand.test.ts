@@ -10,7 +10,7 @@ import { renderLogLine } from "../../cli/logsCommand.ts";
 import { runCommandLine } from "../../cli/runCommandLine.ts";
 import { kubeconfigText } from "../lab/stage/kubeconfigText.ts";
 import { eventually, patience } from "../lab/eventually.ts";
-import { RecordedTerminal } from "./RecordedTerminal.ts";
+import { RecordedTerminal } from "../lab/RecordedTerminal.ts";
 
 const time = "2026-03-01T00:00:10.123Z";
 const confirmed = JSON.stringify({ level: "info", time, event: "peers.confirmed", msg: "Core is connected" });

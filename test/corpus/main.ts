@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
 import { useControlPlane } from "../control-plane/useControlPlane.ts";
-import { injectionContext } from "../webhook/inject/injectionContext.ts";
+import { injectionContext } from "../lab/fixtures/injectionContext.ts";
 import { checkFile, CorpusCounts } from "./checkFile.ts";
 import { CorpusServer } from "./CorpusServer.ts";
 import { KubectlReader } from "./KubectlReader.ts";

@@ -7,7 +7,7 @@ import type { KubeConnection } from "../../lib/kube/KubeConnection.ts";
 import { systemClock } from "../../lib/runtime/Clock.ts";
 import { useControlPlane } from "../control-plane/useControlPlane.ts";
 import { eventually } from "../lab/eventually.ts";
-import { RunningProvisioner } from "../webhook/provision/RunningProvisioner.ts";
+import { RunningProvisioner } from "../lab/scenes/RunningProvisioner.ts";
 import manifest from "../../package.json" with { type: "json" };
 import { type CommandBlock, readCommandBlocks, readQuotedCommands } from "./readCommandBlocks.ts";
 import { runCommands } from "./runCommands.ts";

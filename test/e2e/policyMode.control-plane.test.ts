@@ -12,7 +12,7 @@ import type { KubeObject } from "../../lib/kube/KubeObject.ts";
 import { systemClock } from "../../lib/runtime/Clock.ts";
 import type { PodContainer } from "../../webhook/inject/Pod.ts";
 import { allowedAccess } from "../charts/allowedAccess.ts";
-import { RecordedTerminal } from "../cli/RecordedTerminal.ts";
+import { RecordedTerminal } from "../lab/RecordedTerminal.ts";
 import { useControlPlane } from "../control-plane/useControlPlane.ts";
 import { eventually, longPatience, patience } from "../lab/eventually.ts";
 import { patientCall } from "../lab/neverAborted.ts";

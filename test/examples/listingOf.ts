@@ -5,7 +5,7 @@ import type { PeerView } from "../../agent/PeerView.ts";
 import type { ClusterPod, KubeObject } from "../../lib/kube/KubeObject.ts";
 import { planServices } from "../../webhook/provision/plan/planServices.ts";
 import { slicesOfService } from "../lab/slicesOfService.ts";
-import { emptyCluster, provisionSettings } from "../webhook/provision/emptyCluster.ts";
+import { emptyCluster, provisionSettings } from "../lab/fixtures/emptyCluster.ts";
 
 /** The agents' view for a pod behind the provisioner's Services, and for its owner if that is a StellarNode. */
 export function listingOf(pod: KubeObject, owner?: KubeObject): PeerView {

@@ -13,10 +13,10 @@ import { parsePeerDocument } from "../../lib/contract/parsePeerDocument.ts";
 import type { Peer } from "../../lib/contract/Peer.ts";
 import { renderPeers } from "../../lib/contract/renderPeers.ts";
 import type { ConfigMap } from "../../lib/kube/KubeObject.ts";
-import { objects } from "../agent/discover/objects.ts";
-import { viewOf } from "../agent/discover/viewOf.ts";
-import { makePeer } from "../agent/publish/makePeer.ts";
-import { makeStored } from "../agent/publish/makeStored.ts";
+import { objects } from "../lab/fixtures/objects.ts";
+import { viewOf } from "../lab/fixtures/viewOf.ts";
+import { makePeer } from "../lab/fixtures/makePeer.ts";
+import { makeStored } from "../lab/fixtures/makeStored.ts";
 import { readRecording, recordedBody } from "../lab/fake-core/Recording.ts";
 import { bodies, fuzz, mutatedJson, mutatedText } from "./fuzz.ts";
 

@@ -17,8 +17,8 @@ import { ConfigurationError } from "../../lib/runtime/ConfigurationError.ts";
 import { authoritySecret, readAuthority } from "../../webhook/tls/authoritySecret.ts";
 import { issueAuthority } from "../../webhook/tls/CertificateAuthority.ts";
 import { parseWebhookSettings, webhookVariables } from "../../webhook/webhookSettings.ts";
-import { makePeer } from "../agent/publish/makePeer.ts";
-import { makeStored } from "../agent/publish/makeStored.ts";
+import { makePeer } from "../lab/fixtures/makePeer.ts";
+import { makeStored } from "../lab/fixtures/makeStored.ts";
 import { bodies, fuzz, mutatedText } from "./fuzz.ts";
 
 const peers: readonly Peer[] = [1, 2, 3].map((number) => makePeer(number));

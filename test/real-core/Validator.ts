@@ -10,10 +10,10 @@ import { RunningAgent } from "../lab/fleet/RunningAgent.ts";
 import type { RealCore } from "../lab/real-core/RealCore.ts";
 import { MountedConfigMap } from "../lab/stage/MountedConfigMap.ts";
 import type { RecordedLine } from "../lab/RecordedLog.ts";
-import { ApiLine } from "../simulation/ApiLine.ts";
-import { FaultyApi } from "../simulation/FaultyApi.ts";
-import { SeededRandom } from "../simulation/SeededRandom.ts";
-import { fairWeather } from "../simulation/Weather.ts";
+import { ApiLine } from "../lab/simulated/ApiLine.ts";
+import { FaultyApi } from "../lab/simulated/FaultyApi.ts";
+import { SeededRandom } from "../lab/simulated/SeededRandom.ts";
+import { fairWeather } from "../lab/simulated/Weather.ts";
 
 /**
  * One agent's connection to the in-memory API, with some milliseconds of latency. Once closed, it refuses all calls.

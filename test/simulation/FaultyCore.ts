@@ -2,7 +2,7 @@ import type { CoreApi, CorePeers, CoreResult } from "../../agent/core/CoreApi.ts
 import { coreFailure } from "../../agent/core/readAnswer.ts";
 import type { CoreInfo } from "../../lib/contract/status/AgentStatus.ts";
 import type { Clock } from "../../lib/runtime/Clock.ts";
-import type { SeededRandom } from "./SeededRandom.ts";
+import type { SeededRandom } from "../lab/simulated/SeededRandom.ts";
 
 /** Maximum latency of a message to a Core without faults, in milliseconds. */
 export const promptCore = 10;

@@ -10,7 +10,7 @@ import {
   type Revision,
 } from "../../lib/contract/revision.ts";
 import type { KubeObject } from "../../lib/kube/KubeObject.ts";
-import type { ProcessClock } from "./ProcessClock.ts";
+import type { ProcessClock } from "../lab/simulated/ProcessClock.ts";
 import { readList } from "./readList.ts";
 import type { Trace } from "./Trace.ts";
 import { type Truth, truthEntry } from "./Truth.ts";

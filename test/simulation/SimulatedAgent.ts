@@ -5,7 +5,7 @@ import type { AgentStatus } from "../../lib/contract/status/AgentStatus.ts";
 import { names } from "../../lib/contract/names.ts";
 import { ModelCoreApi } from "../lab/fake-core/ModelCoreApi.ts";
 import { FaultyCore } from "./FaultyCore.ts";
-import type { SeededRandom } from "./SeededRandom.ts";
+import type { SeededRandom } from "../lab/simulated/SeededRandom.ts";
 import type { SimulatedProcess } from "./SimulatedProcess.ts";
 import { Mount, type Validator, type ValidatorPod } from "./Validator.ts";
 

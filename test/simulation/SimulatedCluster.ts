@@ -7,7 +7,7 @@ import type { KubeApi } from "../../lib/kube/KubeApi.ts";
 import type { KubeObject } from "../../lib/kube/KubeObject.ts";
 import type { Clock } from "../../lib/runtime/Clock.ts";
 import type { Random } from "../../lib/runtime/Random.ts";
-import { objects } from "../agent/discover/objects.ts";
+import { objects } from "../lab/fixtures/objects.ts";
 import { CoreDatabase } from "../lab/fake-core/CoreDatabase.ts";
 import { CoreModel } from "../lab/fake-core/CoreModel.ts";
 import { FakeNetwork } from "../lab/fake-core/FakeNetwork.ts";

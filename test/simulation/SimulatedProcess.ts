@@ -1,12 +1,12 @@
 import type { KubeApi } from "../../lib/kube/KubeApi.ts";
 import type { LogFields } from "../../lib/runtime/Log.ts";
-import { ApiLine } from "./ApiLine.ts";
-import { FaultyApi, type FaultyApiOptions } from "./FaultyApi.ts";
-import { ProcessClock } from "./ProcessClock.ts";
-import type { SeededRandom } from "./SeededRandom.ts";
-import type { SimulatedTime } from "./SimulatedTime.ts";
+import { ApiLine } from "../lab/simulated/ApiLine.ts";
+import { FaultyApi, type FaultyApiOptions } from "../lab/simulated/FaultyApi.ts";
+import { ProcessClock } from "../lab/simulated/ProcessClock.ts";
+import type { SeededRandom } from "../lab/simulated/SeededRandom.ts";
+import type { SimulatedTime } from "../lab/simulated/SimulatedTime.ts";
 import { type Trace, TraceLog } from "./Trace.ts";
-import { fairWeather, type Weather } from "./Weather.ts";
+import { fairWeather, type Weather } from "../lab/simulated/Weather.ts";
 
 export interface SimulatedProcessOptions {
   readonly name: string;

@@ -2,7 +2,7 @@ import { names } from "../../lib/contract/names.ts";
 import { LeaderElector } from "../../lib/kube/election/LeaderElector.ts";
 import { parseWebhookSettings } from "../../webhook/webhookSettings.ts";
 import { Provisioner } from "../../webhook/provision/Provisioner.ts";
-import type { SeededRandom } from "./SeededRandom.ts";
+import type { SeededRandom } from "../lab/simulated/SeededRandom.ts";
 import type { SimulatedProcess } from "./SimulatedProcess.ts";
 
 const ignore = (): void => undefined;

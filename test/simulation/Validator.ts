@@ -3,7 +3,7 @@ import type { MountedFiles } from "../../agent/files/readMountedFiles.ts";
 import type { DirectoryAccess } from "../../agent/files/DirectoryAccess.ts";
 import { configMapKeys } from "../../lib/contract/names.ts";
 import type { CoreModel } from "../lab/fake-core/CoreModel.ts";
-import type { ProcessClock } from "./ProcessClock.ts";
+import type { ProcessClock } from "../lab/simulated/ProcessClock.ts";
 import type { SimulatedAgent } from "./SimulatedAgent.ts";
 import type { SimulatedNetwork } from "./SimulatedNetwork.ts";
 

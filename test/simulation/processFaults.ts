@@ -1,7 +1,7 @@
 import type { SimulatedProcess } from "./SimulatedProcess.ts";
 import { storedFaults } from "./storedFaults.ts";
 import { validatorChanges } from "./validatorChanges.ts";
-import { drawFoulWeather, fairWeather, type Weather } from "./Weather.ts";
+import { drawFoulWeather, fairWeather, type Weather } from "../lab/simulated/Weather.ts";
 import { type Fault, faultOfPod, type World } from "./World.ts";
 
 const hour = 3_600_000;

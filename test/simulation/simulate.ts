@@ -7,7 +7,7 @@ import { promptCore } from "./FaultyCore.ts";
 import { findUnsettled, missingConnections } from "./findUnsettled.ts";
 import type { SimulatedAgent } from "./SimulatedAgent.ts";
 import { protection } from "./storedFaults.ts";
-import { fairWeather } from "./Weather.ts";
+import { fairWeather } from "../lab/simulated/Weather.ts";
 import { World } from "./World.ts";
 
 const period = 1_000;

@@ -4,7 +4,7 @@ import type { KubeObject } from "../../lib/kube/KubeObject.ts";
 import type { StoredList } from "./Rules.ts";
 import { peersObjects } from "../lab/peersObjects.ts";
 import { validatorChanges } from "./validatorChanges.ts";
-import { fairWeather, type Weather } from "./Weather.ts";
+import { fairWeather, type Weather } from "../lab/simulated/Weather.ts";
 import type { Fault, World } from "./World.ts";
 
 type Texts = Readonly<Record<string, string | null>>;

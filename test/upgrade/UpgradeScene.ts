@@ -13,7 +13,7 @@ import { parsePeerDocument } from "../../lib/contract/parsePeerDocument.ts";
 import type { ConfigMap } from "../../lib/kube/KubeObject.ts";
 import { systemClock } from "../../lib/runtime/Clock.ts";
 import { isCanonical } from "../../webhook/provision/plan/list/listIntegrity.ts";
-import { RecordedTerminal } from "../cli/RecordedTerminal.ts";
+import { RecordedTerminal } from "../lab/RecordedTerminal.ts";
 import { type ControlPlane, useControlPlane } from "../control-plane/useControlPlane.ts";
 import { eventually, patience } from "../lab/eventually.ts";
 import { peersObjects } from "../lab/peersObjects.ts";

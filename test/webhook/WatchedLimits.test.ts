@@ -7,7 +7,7 @@ import { TroubledApi } from "../lab/TroubledApi.ts";
 import { MemoryApi } from "../lab/memory-api/MemoryApi.ts";
 import { openNamespace } from "../lab/memory-api/openNamespace.ts";
 import { VirtualClock } from "../lab/VirtualClock.ts";
-import { SeededRandom } from "../simulation/SeededRandom.ts";
+import { SeededRandom } from "../lab/simulated/SeededRandom.ts";
 
 describe("the limits of namespaces", () => {
   it("are followed, each for its namespace, and quotas only where injection is enabled", async () => {

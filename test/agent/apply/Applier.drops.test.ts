@@ -3,8 +3,8 @@ import { afterEach, describe, it } from "node:test";
 import { coreFailure } from "../../../agent/core/readAnswer.ts";
 import type { CoreModelOptions } from "../../lab/fake-core/CoreModel.ts";
 import { PublicPeers } from "../../lab/fake-core/PublicPeers.ts";
-import { ApplierScene, type ApplierSceneOptions } from "./ApplierScene.ts";
-import { makeValidator } from "./makeValidator.ts";
+import { ApplierScene, type ApplierSceneOptions } from "../../lab/scenes/ApplierScene.ts";
+import { makeValidator } from "../../lab/fixtures/makeValidator.ts";
 
 const minute = 60_000;
 

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { afterEach, describe, it } from "node:test";
-import { ApplierScene } from "./ApplierScene.ts";
-import type { ApplierSceneOptions } from "./ApplierScene.ts";
-import { makeValidator } from "./makeValidator.ts";
+import { ApplierScene } from "../../lab/scenes/ApplierScene.ts";
+import type { ApplierSceneOptions } from "../../lab/scenes/ApplierScene.ts";
+import { makeValidator } from "../../lab/fixtures/makeValidator.ts";
 
 const minute = 60_000;
 const four = ["10.0.0.2:11625", "10.0.0.3:11625", "10.0.0.4:11625"];

@@ -2,9 +2,9 @@ import assert from "node:assert/strict";
 import { afterEach, describe, it } from "node:test";
 import type { CoreApi, CorePeer } from "../../../agent/core/CoreApi.ts";
 import type { CoreFault, CoreScript } from "../../lab/fake-core/CoreModel.ts";
-import { ApplierScene } from "./ApplierScene.ts";
-import type { ApplierSceneOptions } from "./ApplierScene.ts";
-import { makeValidator } from "./makeValidator.ts";
+import { ApplierScene } from "../../lab/scenes/ApplierScene.ts";
+import type { ApplierSceneOptions } from "../../lab/scenes/ApplierScene.ts";
+import { makeValidator } from "../../lab/fixtures/makeValidator.ts";
 
 const minute = 60_000;
 

@@ -4,8 +4,8 @@ import * as fc from "fast-check";
 import type { CoreApi } from "../../../agent/core/CoreApi.ts";
 import type { Peer } from "../../../lib/contract/Peer.ts";
 import type { CoreFault, CoreScript } from "../../lab/fake-core/CoreModel.ts";
-import { ApplierScene } from "./ApplierScene.ts";
-import { makeValidator } from "./makeValidator.ts";
+import { ApplierScene } from "../../lab/scenes/ApplierScene.ts";
+import { makeValidator } from "../../lab/fixtures/makeValidator.ts";
 
 /** An event that affects a Core or its agent. Some time passes after each event. */
 type Event =

@@ -2,10 +2,10 @@ import assert from "node:assert/strict";
 import { afterEach, describe, it } from "node:test";
 import type { CoreApi } from "../../../agent/core/CoreApi.ts";
 import type { Peer } from "../../../lib/contract/Peer.ts";
-import { ApplierScene } from "./ApplierScene.ts";
-import type { ApplierSceneOptions } from "./ApplierScene.ts";
-import { makeDocument } from "./makeDocument.ts";
-import { makeValidator } from "./makeValidator.ts";
+import { ApplierScene } from "../../lab/scenes/ApplierScene.ts";
+import type { ApplierSceneOptions } from "../../lab/scenes/ApplierScene.ts";
+import { makeDocument } from "../../lab/fixtures/makeDocument.ts";
+import { makeValidator } from "../../lab/fixtures/makeValidator.ts";
 
 const minute = 60_000;
 /** A validator that appears only in an edited list. */

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { afterEach, describe, it } from "node:test";
-import { ApplierScene } from "./ApplierScene.ts";
-import type { ApplierSceneOptions } from "./ApplierScene.ts";
-import { makeExternal } from "./makeExternal.ts";
-import { makeValidator } from "./makeValidator.ts";
+import { ApplierScene } from "../../lab/scenes/ApplierScene.ts";
+import type { ApplierSceneOptions } from "../../lab/scenes/ApplierScene.ts";
+import { makeExternal } from "../../lab/fixtures/makeExternal.ts";
+import { makeValidator } from "../../lab/fixtures/makeValidator.ts";
 
 const minute = 60_000;
 

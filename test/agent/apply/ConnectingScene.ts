@@ -6,7 +6,7 @@ import { FakeNetwork } from "../../lab/fake-core/FakeNetwork.ts";
 import { MountedDirectory } from "../files/MountedDirectory.ts";
 import { RunningAgent } from "../../lab/fleet/RunningAgent.ts";
 import type { RunningAgentOptions } from "../../lab/fleet/RunningAgent.ts";
-import { makeValidator } from "./makeValidator.ts";
+import { makeValidator } from "../../lab/fixtures/makeValidator.ts";
 
 const passphrase = "Test SDF Network ; September 2015";
 

@@ -5,8 +5,8 @@ import type { PeerSelectionStatus } from "../../../lib/contract/status/AgentStat
 import type { Peer } from "../../../lib/contract/Peer.ts";
 import { RecordedLog } from "../../lab/RecordedLog.ts";
 import { VirtualClock } from "../../lab/VirtualClock.ts";
-import { makeDocument } from "./makeDocument.ts";
-import { ScriptedPeerView } from "./ScriptedPeerView.ts";
+import { makeDocument } from "../../lab/fixtures/makeDocument.ts";
+import { ScriptedPeerView } from "../../lab/ScriptedPeerView.ts";
 
 /** A selection between a view and a mounted list that the test sets, in virtual time. */
 export class SelectionScene {

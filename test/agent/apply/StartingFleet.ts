@@ -7,10 +7,10 @@ import { CoreModel } from "../../lab/fake-core/CoreModel.ts";
 import { FakeNetwork } from "../../lab/fake-core/FakeNetwork.ts";
 import { ModelCoreApi } from "../../lab/fake-core/ModelCoreApi.ts";
 import { ModelProbe } from "../../lab/fake-core/ModelProbe.ts";
-import { ProcessClock } from "../../simulation/ProcessClock.ts";
-import { SeededRandom } from "../../simulation/SeededRandom.ts";
-import { SimulatedTime } from "../../simulation/SimulatedTime.ts";
-import { makeValidator } from "./makeValidator.ts";
+import { ProcessClock } from "../../lab/simulated/ProcessClock.ts";
+import { SeededRandom } from "../../lab/simulated/SeededRandom.ts";
+import { SimulatedTime } from "../../lab/simulated/SimulatedTime.ts";
+import { makeValidator } from "../../lab/fixtures/makeValidator.ts";
 
 const passphrase = knownPassphrases.get("testnet") ?? "";
 const nothing = (): void => undefined;

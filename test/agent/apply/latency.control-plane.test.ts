@@ -6,9 +6,9 @@ import { useControlPlane } from "../../control-plane/useControlPlane.ts";
 import { freePort } from "../../lab/stage/freePort.ts";
 import { eventually, longPatience, patience } from "../../lab/eventually.ts";
 import { patientCall } from "../../lab/neverAborted.ts";
-import { objects } from "../discover/objects.ts";
+import { objects } from "../../lab/fixtures/objects.ts";
 import { ConnectingScene } from "./ConnectingScene.ts";
-import { makeValidator } from "./makeValidator.ts";
+import { makeValidator } from "../../lab/fixtures/makeValidator.ts";
 
 const control = await useControlPlane(import.meta.url);
 /** Each round adds a validator. `npm run test:confirmation` runs more rounds. */

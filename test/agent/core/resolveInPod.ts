@@ -7,7 +7,7 @@ import { Lookups } from "../../../agent/apply/identify/Lookups.ts";
 import { peerProbe } from "../../../agent/core/PeerProbe.ts";
 import { systemClock as clock } from "../../../lib/runtime/Clock.ts";
 import { systemRandom as random } from "../../../lib/runtime/Random.ts";
-import { DnsServer } from "../../lab/DnsServer.ts";
+import { DnsServer } from "../../lab/servers/DnsServer.ts";
 
 const dns = await DnsServer.start(53);
 const { signal } = new AbortController();

@@ -8,7 +8,7 @@ import { installStellarNode } from "../../control-plane/startControlPlane.ts";
 import { useControlPlane } from "../../control-plane/useControlPlane.ts";
 import { eventually, longPatience, patience } from "../../lab/eventually.ts";
 import { patientCall } from "../../lab/neverAborted.ts";
-import { objects } from "./objects.ts";
+import { objects } from "../../lab/fixtures/objects.ts";
 import { RunningDiscovery } from "./RunningDiscovery.ts";
 
 // Use a dedicated server, so that deleting the CRD does not affect other tests.

@@ -6,7 +6,7 @@ import type { NamespacesStatus } from "../../../lib/contract/status/AgentStatus.
 import { ApiError } from "../../../lib/kube/ApiError.ts";
 import { TroubledApi } from "../../lab/TroubledApi.ts";
 import { VirtualClock } from "../../lab/VirtualClock.ts";
-import { objects } from "./objects.ts";
+import { objects } from "../../lab/fixtures/objects.ts";
 import { RunningDiscovery } from "./RunningDiscovery.ts";
 
 const { namespace, node, slice, endpoint } = objects;

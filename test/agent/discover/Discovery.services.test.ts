@@ -3,7 +3,7 @@ import { describe, it, type TestContext } from "node:test";
 import { ApiError } from "../../../lib/kube/ApiError.ts";
 import { TroubledApi } from "../../lab/TroubledApi.ts";
 import { VirtualClock } from "../../lab/VirtualClock.ts";
-import { objects } from "./objects.ts";
+import { objects } from "../../lab/fixtures/objects.ts";
 import { RunningDiscovery } from "./RunningDiscovery.ts";
 
 const { balancer, endpoint, namespace, node, slice } = objects;

@@ -8,7 +8,7 @@ import { ApiError } from "../../../lib/kube/ApiError.ts";
 import { RecordedLog } from "../../lab/RecordedLog.ts";
 import { TroubledApi } from "../../lab/TroubledApi.ts";
 import { VirtualClock } from "../../lab/VirtualClock.ts";
-import { objects } from "./objects.ts";
+import { objects } from "../../lab/fixtures/objects.ts";
 import { RunningDiscovery } from "./RunningDiscovery.ts";
 
 const forbidden = new ApiError({ status: 403, reason: "Forbidden", message: "may not list configmaps" });

@@ -6,8 +6,8 @@ import type { SourceSettings } from "../../../agent/discover/ClusterObserver.ts"
 import { ApiError } from "../../../lib/kube/ApiError.ts";
 import { TroubledApi } from "../../lab/TroubledApi.ts";
 import { VirtualClock } from "../../lab/VirtualClock.ts";
-import { makeDocument } from "../apply/makeDocument.ts";
-import { objects } from "./objects.ts";
+import { makeDocument } from "../../lab/fixtures/makeDocument.ts";
+import { objects } from "../../lab/fixtures/objects.ts";
 import { RunningDiscovery } from "./RunningDiscovery.ts";
 
 const { namespace, node, slice, endpoint } = objects;

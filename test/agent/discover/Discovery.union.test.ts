@@ -7,8 +7,8 @@ import { planServices } from "../../../webhook/provision/plan/planServices.ts";
 import { slicesOfService } from "../../lab/slicesOfService.ts";
 import { TroubledApi } from "../../lab/TroubledApi.ts";
 import { VirtualClock } from "../../lab/VirtualClock.ts";
-import { emptyCluster, provisionSettings } from "../../webhook/provision/emptyCluster.ts";
-import { objects } from "./objects.ts";
+import { emptyCluster, provisionSettings } from "../../lab/fixtures/emptyCluster.ts";
+import { objects } from "../../lab/fixtures/objects.ts";
 import { readSetup } from "./readSetup.ts";
 import { RunningDiscovery } from "./RunningDiscovery.ts";
 

@@ -9,7 +9,7 @@ import { type Clock, systemClock } from "../../../lib/runtime/Clock.ts";
 import { RecordedLog } from "../../lab/RecordedLog.ts";
 import { eventually, patience } from "../../lab/eventually.ts";
 import { VirtualClock } from "../../lab/VirtualClock.ts";
-import { makeValidator } from "../apply/makeValidator.ts";
+import { makeValidator } from "../../lab/fixtures/makeValidator.ts";
 import { MountedDirectory } from "./MountedDirectory.ts";
 import { RecordedMountedMetrics } from "./RecordedMountedMetrics.ts";
 

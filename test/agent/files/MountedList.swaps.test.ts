@@ -5,7 +5,7 @@ import { renderPeers } from "../../../lib/contract/renderPeers.ts";
 import { systemClock } from "../../../lib/runtime/Clock.ts";
 import { RecordedLog } from "../../lab/RecordedLog.ts";
 import { eventually, longPatience } from "../../lab/eventually.ts";
-import { makeValidator } from "../apply/makeValidator.ts";
+import { makeValidator } from "../../lab/fixtures/makeValidator.ts";
 import { MountedDirectory } from "./MountedDirectory.ts";
 import { RecordedMountedMetrics } from "./RecordedMountedMetrics.ts";
 

@@ -6,7 +6,7 @@ import type { PodEvent } from "../../../agent/PodEvents.ts";
 import { hashPeers, renderPeers } from "../../../lib/contract/renderPeers.ts";
 import { RecordedLog } from "../../lab/RecordedLog.ts";
 import { VirtualClock } from "../../lab/VirtualClock.ts";
-import { makeValidator } from "../apply/makeValidator.ts";
+import { makeValidator } from "../../lab/fixtures/makeValidator.ts";
 import { RecordedMountedMetrics } from "./RecordedMountedMetrics.ts";
 import { ScriptedDirectory } from "./ScriptedDirectory.ts";
 

@@ -10,8 +10,8 @@ import { useControlPlane } from "../../control-plane/useControlPlane.ts";
 import { eventually, patience } from "../../lab/eventually.ts";
 import { patientCall } from "../../lab/neverAborted.ts";
 import { AgentsOnServer } from "../../lab/fleet/AgentsOnServer.ts";
-import { makePeer } from "./makePeer.ts";
-import { PublishingCandidate } from "./PublishingCandidate.ts";
+import { makePeer } from "../../lab/fixtures/makePeer.ts";
+import { PublishingCandidate } from "../../lab/scenes/PublishingCandidate.ts";
 
 const control = await useControlPlane(import.meta.url, { alone: true });
 const successions = 20;

@@ -11,9 +11,9 @@ import { peersObjects } from "../../lab/peersObjects.ts";
 import { TroubledApi } from "../../lab/TroubledApi.ts";
 import { RecordedLog } from "../../lab/RecordedLog.ts";
 import { VirtualClock } from "../../lab/VirtualClock.ts";
-import { unasked } from "./unasked.ts";
-import { makePeer } from "./makePeer.ts";
-import { makeStored } from "./makeStored.ts";
+import { unasked } from "../../lab/fixtures/unasked.ts";
+import { makePeer } from "../../lab/fixtures/makePeer.ts";
+import { makeStored } from "../../lab/fixtures/makeStored.ts";
 
 const three = [makePeer(1), makePeer(2), makePeer(3)];
 

@@ -5,15 +5,15 @@ import { hashPeers } from "../../../lib/contract/renderPeers.ts";
 import type { HttpKubeApi } from "../../../lib/kube/http/HttpKubeApi.ts";
 import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
 import { systemClock } from "../../../lib/runtime/Clock.ts";
-import { objects } from "../../agent/discover/objects.ts";
+import { objects } from "../../lab/fixtures/objects.ts";
 import { RunningAgent } from "../../lab/fleet/RunningAgent.ts";
 import { ValidatorFleet } from "../../lab/fleet/ValidatorFleet.ts";
 import type { ControlPlane } from "../../control-plane/useControlPlane.ts";
 import { majority } from "../../lab/fake-core/Consensus.ts";
 import { FakeCore } from "../../lab/fake-core/FakeCore.ts";
 import { FakeNetwork } from "../../lab/fake-core/FakeNetwork.ts";
-import { SeededRandom } from "../../simulation/SeededRandom.ts";
-import { AttackedCluster } from "../AttackedCluster.ts";
+import { SeededRandom } from "../../lab/simulated/SeededRandom.ts";
+import { AttackedCluster } from "../../lab/scenes/AttackedCluster.ts";
 import { Attacker } from "./Attacker.ts";
 import { type Aims, specialAddresses } from "./drawAttack.ts";
 

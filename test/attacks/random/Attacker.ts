@@ -5,9 +5,9 @@ import type { HttpKubeApi } from "../../../lib/kube/http/HttpKubeApi.ts";
 import type { ObjectReference } from "../../../lib/kube/KubeApi.ts";
 import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
 import { systemClock } from "../../../lib/runtime/Clock.ts";
-import { makePeer } from "../../agent/publish/makePeer.ts";
-import { makeStored } from "../../agent/publish/makeStored.ts";
-import type { SeededRandom } from "../../simulation/SeededRandom.ts";
+import { makePeer } from "../../lab/fixtures/makePeer.ts";
+import { makeStored } from "../../lab/fixtures/makeStored.ts";
+import type { SeededRandom } from "../../lab/simulated/SeededRandom.ts";
 import { type Aims, type Attack, attackedObject, drawAttack } from "./drawAttack.ts";
 
 export interface AttackerOptions {

@@ -1,7 +1,7 @@
 import { annotations, labels } from "../../../lib/contract/names.ts";
 import type { ObjectReference } from "../../../lib/kube/KubeApi.ts";
 import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
-import type { SeededRandom } from "../../simulation/SeededRandom.ts";
+import type { SeededRandom } from "../../lab/simulated/SeededRandom.ts";
 
 /** An attacker's targets and knowledge. */
 export interface Aims {

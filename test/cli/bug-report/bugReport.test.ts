@@ -15,14 +15,14 @@ import { ApiError } from "../../../lib/kube/ApiError.ts";
 import { systemClock } from "../../../lib/runtime/Clock.ts";
 import { MemoryApi } from "../../lab/memory-api/MemoryApi.ts";
 import { MemoryApiServer } from "../../lab/memory-api/MemoryApiServer.ts";
-import { installation } from "../cluster/installation.ts";
-import { RecordedTerminal } from "../RecordedTerminal.ts";
+import { installation } from "../../lab/fixtures/installation.ts";
+import { RecordedTerminal } from "../../lab/RecordedTerminal.ts";
 import {
   namespaceObject,
   peersConfigMap,
   podObject,
   statusObservation,
-} from "../status/statusObservation.ts";
+} from "../../lab/fixtures/statusObservation.ts";
 
 const run = promisify(execFile);
 

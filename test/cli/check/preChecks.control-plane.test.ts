@@ -5,7 +5,7 @@ import { runCommandLine } from "../../../cli/runCommandLine.ts";
 import { labels } from "../../../lib/contract/names.ts";
 import { useControlPlane } from "../../control-plane/useControlPlane.ts";
 import { eventually, patience } from "../../lab/eventually.ts";
-import { RecordedTerminal } from "../RecordedTerminal.ts";
+import { RecordedTerminal } from "../../lab/RecordedTerminal.ts";
 
 const control = await useControlPlane(import.meta.url, { alone: true });
 

@@ -9,7 +9,7 @@ import { ClusterClient } from "../../../cli/cluster/ClusterClient.ts";
 import { connectWith } from "../../../cli/cluster/connectWith.ts";
 import { observeAgents } from "../../../cli/status/observeAgents.ts";
 import { ApiError } from "../../../lib/kube/ApiError.ts";
-import { podObject } from "../status/statusObservation.ts";
+import { podObject } from "../../lab/fixtures/statusObservation.ts";
 
 const { signal } = new AbortController();
 

@@ -4,7 +4,7 @@ import type { ClusterClient } from "../../../cli/cluster/ClusterClient.ts";
 import { openCluster } from "../../../cli/cluster/openCluster.ts";
 import { useControlPlane } from "../../control-plane/useControlPlane.ts";
 import { eventually, patience } from "../../lab/eventually.ts";
-import { RecordedTerminal } from "../RecordedTerminal.ts";
+import { RecordedTerminal } from "../../lab/RecordedTerminal.ts";
 import { FakeKubelet } from "./FakeKubelet.ts";
 
 const control = await useControlPlane(import.meta.url);

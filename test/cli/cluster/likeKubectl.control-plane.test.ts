@@ -9,9 +9,9 @@ import { after, before, describe, test } from "node:test";
 import { runCommandLine } from "../../../cli/runCommandLine.ts";
 import { findBinaries } from "../../control-plane/binaries.ts";
 import { useControlPlane } from "../../control-plane/useControlPlane.ts";
-import { clusterForms, TrustServer } from "../../lib/kube/trust/TrustServer.ts";
-import { RecordedTerminal } from "../RecordedTerminal.ts";
-import { ConnectProxy } from "./ConnectProxy.ts";
+import { clusterForms, TrustServer } from "../../lab/servers/TrustServer.ts";
+import { RecordedTerminal } from "../../lab/RecordedTerminal.ts";
+import { ConnectProxy } from "../../lab/servers/ConnectProxy.ts";
 
 const control = await useControlPlane(import.meta.url);
 

@@ -4,7 +4,7 @@ import type { Explanation } from "../../../cli/explain/renderExplanation.ts";
 import { runCommandLine } from "../../../cli/runCommandLine.ts";
 import { labels } from "../../../lib/contract/names.ts";
 import { useControlPlane } from "../../control-plane/useControlPlane.ts";
-import { RecordedTerminal } from "../RecordedTerminal.ts";
+import { RecordedTerminal } from "../../lab/RecordedTerminal.ts";
 
 const control = await useControlPlane(import.meta.url, { since: 36 });
 

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { FleetWatch } from "../../../cli/dashboard/FleetWatch.ts";
 import { ApiError } from "../../../lib/kube/ApiError.ts";
 import { VirtualClock } from "../../lab/VirtualClock.ts";
-import { statusObservation } from "../status/statusObservation.ts";
+import { statusObservation } from "../../lab/fixtures/statusObservation.ts";
 import { fleetOf } from "../report/fleetOf.ts";
 
 test("a fleet is polled every 5 s while a browser is connected, through an outage", async () => {

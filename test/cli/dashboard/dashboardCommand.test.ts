@@ -10,8 +10,8 @@ import { systemClock } from "../../../lib/runtime/Clock.ts";
 import { MemoryApi } from "../../lab/memory-api/MemoryApi.ts";
 import { MemoryApiServer } from "../../lab/memory-api/MemoryApiServer.ts";
 import { eventually, patience } from "../../lab/eventually.ts";
-import { RecordedTerminal } from "../RecordedTerminal.ts";
-import { namespaceObject, peersConfigMap } from "../status/statusObservation.ts";
+import { RecordedTerminal } from "../../lab/RecordedTerminal.ts";
+import { namespaceObject, peersConfigMap } from "../../lab/fixtures/statusObservation.ts";
 
 const { signal } = new AbortController();
 

@@ -12,7 +12,7 @@ import { bundlePage } from "../../../tools/scripts/build/bundlePage.ts";
 import { patience } from "../../lab/eventually.ts";
 import { findTool } from "../../lab/findTool.ts";
 import { fleetObservation, withAbsentNodes } from "../report/fleetObservation.ts";
-import { statusObservation } from "../status/statusObservation.ts";
+import { statusObservation } from "../../lab/fixtures/statusObservation.ts";
 import { shrinkPicture } from "./shrinkPicture.ts";
 import { StagedFleets } from "./StagedFleets.ts";
 import { fleetOf } from "../report/fleetOf.ts";

@@ -11,7 +11,7 @@ import { planInjection } from "../../../webhook/inject/planInjection.ts";
 import { useControlPlane } from "../../control-plane/useControlPlane.ts";
 import { arbitraryPods } from "../../webhook/inject/arbitraryPods.ts";
 import { goldenCases } from "../../webhook/inject/goldenCases.ts";
-import { injectionContext } from "../../webhook/inject/injectionContext.ts";
+import { injectionContext } from "../../lab/fixtures/injectionContext.ts";
 import { patchPod } from "../../webhook/inject/patchPod.ts";
 import { onlyAdditions } from "./onlyAdditions.ts";
 import { styledText } from "./styledText.ts";

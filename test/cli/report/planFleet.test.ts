@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import type { Peer } from "../../../lib/contract/Peer.ts";
-import { agentAnswer, podObject, statusObservation } from "../status/statusObservation.ts";
+import { agentAnswer, podObject, statusObservation } from "../../lab/fixtures/statusObservation.ts";
 import { fleetObservation, withAbsentNodes } from "./fleetObservation.ts";
 import { fleetOf } from "./fleetOf.ts";
 

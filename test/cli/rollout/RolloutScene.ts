@@ -2,8 +2,8 @@ import { rollout } from "../../../cli/rollout/rolloutCommand.ts";
 import { CoreModel } from "../../lab/fake-core/CoreModel.ts";
 import { FakeNetwork } from "../../lab/fake-core/FakeNetwork.ts";
 import { VirtualClock } from "../../lab/VirtualClock.ts";
-import { RecordedTerminal } from "../RecordedTerminal.ts";
-import { type Containers, RolloutCluster } from "./RolloutCluster.ts";
+import { RecordedTerminal } from "../../lab/RecordedTerminal.ts";
+import { type Containers, RolloutCluster } from "../../lab/scenes/RolloutCluster.ts";
 
 interface Outcome {
   readonly code: number | undefined;

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { agentOf } from "../../../cli/cluster/podContainers.ts";
 import { neverAborted } from "../../lab/neverAborted.ts";
-import { namespace } from "./RolloutCluster.ts";
+import { namespace } from "../../lab/scenes/RolloutCluster.ts";
 import { RolloutScene } from "./RolloutScene.ts";
 
 const call = { signal: neverAborted };

@@ -14,7 +14,7 @@ import { systemClock } from "../../../lib/runtime/Clock.ts";
 import { useControlPlane } from "../../control-plane/useControlPlane.ts";
 import { eventually, patience } from "../../lab/eventually.ts";
 import { neverAborted as signal } from "../../lab/neverAborted.ts";
-import { RecordedTerminal } from "../RecordedTerminal.ts";
+import { RecordedTerminal } from "../../lab/RecordedTerminal.ts";
 
 const control = await useControlPlane(import.meta.url);
 

@@ -21,7 +21,7 @@ import { ModelCoreApi } from "../../lab/fake-core/ModelCoreApi.ts";
 import { ModelProbe } from "../../lab/fake-core/ModelProbe.ts";
 import { RecordedLog } from "../../lab/RecordedLog.ts";
 import { slicesOfService } from "../../lab/slicesOfService.ts";
-import { SeededRandom } from "../../simulation/SeededRandom.ts";
+import { SeededRandom } from "../../lab/simulated/SeededRandom.ts";
 import { patchPod } from "../../webhook/inject/patchPod.ts";
 import { type CoreFacts, podsOf, type Setup } from "./Setup.ts";
 

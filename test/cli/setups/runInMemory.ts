@@ -4,7 +4,7 @@ import type { KubeApi } from "../../../lib/kube/KubeApi.ts";
 import { MemoryApi } from "../../lab/memory-api/MemoryApi.ts";
 import { openNamespace } from "../../lab/memory-api/openNamespace.ts";
 import { VirtualClock } from "../../lab/VirtualClock.ts";
-import { installation } from "../cluster/installation.ts";
+import { installation } from "../../lab/fixtures/installation.ts";
 import { RunningSetup } from "./RunningSetup.ts";
 import type { Setup } from "./Setup.ts";
 

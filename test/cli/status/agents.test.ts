@@ -12,7 +12,12 @@ import type { Quorum } from "../../../lib/contract/status/Quorum.ts";
 import { ApiError } from "../../../lib/kube/ApiError.ts";
 import type { ClusterPod } from "../../../lib/kube/KubeObject.ts";
 import { World } from "../../simulation/World.ts";
-import { agentAnswer, besideAnotherRelease, podObject, statusObservation } from "./statusObservation.ts";
+import {
+  agentAnswer,
+  besideAnotherRelease,
+  podObject,
+  statusObservation,
+} from "../../lab/fixtures/statusObservation.ts";
 
 const { signal } = new AbortController();
 

@@ -8,7 +8,7 @@ import { ApiError } from "../../../lib/kube/ApiError.ts";
 import { type Lease, heldLease } from "../../../lib/kube/election/Lease.ts";
 import { MemoryApi } from "../../lab/memory-api/MemoryApi.ts";
 import { VirtualClock } from "../../lab/VirtualClock.ts";
-import { namespaceObject } from "./statusObservation.ts";
+import { namespaceObject } from "../../lab/fixtures/statusObservation.ts";
 
 const { signal } = new AbortController();
 const metadata = { namespace: "stellar-system", name: "stellar-peers" };

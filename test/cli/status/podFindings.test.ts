@@ -14,14 +14,14 @@ import { labels } from "../../../lib/contract/names.ts";
 import type { ClusterPod } from "../../../lib/kube/KubeObject.ts";
 import { MemoryApi } from "../../lab/memory-api/MemoryApi.ts";
 import { VirtualClock } from "../../lab/VirtualClock.ts";
-import { installation } from "../cluster/installation.ts";
+import { installation } from "../../lab/fixtures/installation.ts";
 import {
   agentAnswer,
   namespaceObject,
   podObject,
   statusObservation,
   stellarNode,
-} from "./statusObservation.ts";
+} from "../../lab/fixtures/statusObservation.ts";
 import { fleetOf } from "../report/fleetOf.ts";
 
 function seen<T>(...value: readonly T[]) {

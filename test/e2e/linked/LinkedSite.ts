@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { names } from "../../../lib/contract/names.ts";
 import { secretToken } from "../../attacks/secretToken.ts";
-import { PatientApi } from "../../chaos/PatientApi.ts";
+import { PatientApi } from "../../lab/PatientApi.ts";
 import type { RunningControlPlane } from "../../control-plane/startControlPlane.ts";
 import { LinkedStage, type LinkedStageOptions } from "../../lab/stage/LinkedStage.ts";
 import { RealPlane } from "../../lab/stage/planes.ts";

@@ -1,6 +1,6 @@
 import type { Clock } from "../../../lib/runtime/Clock.ts";
 import type { Random } from "../../../lib/runtime/Random.ts";
-import { SeededRandom } from "../../simulation/SeededRandom.ts";
+import { SeededRandom } from "../simulated/SeededRandom.ts";
 import { Consensus, defaultQuorum } from "./Consensus.ts";
 import type { CoreModel } from "./CoreModel.ts";
 import type { CoreNetwork, FakeConnection, PendingConnection } from "./CoreNetwork.ts";

@@ -2,7 +2,7 @@ import { HttpKubeApi } from "../../../lib/kube/http/HttpKubeApi.ts";
 import type { KubeConnection } from "../../../lib/kube/KubeConnection.ts";
 import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
 import { systemClock } from "../../../lib/runtime/Clock.ts";
-import { InstalledChart } from "../../charts/InstalledChart.ts";
+import { InstalledChart } from "../scenes/InstalledChart.ts";
 import type { ControlPlane } from "../../control-plane/useControlPlane.ts";
 import { eventually } from "../eventually.ts";
 import { RunningAgent } from "./RunningAgent.ts";

@@ -2,7 +2,7 @@ import { hash } from "node:crypto";
 import { Readable } from "node:stream";
 import type { KubeApi } from "../../../lib/kube/KubeApi.ts";
 import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
-import { objects } from "../../agent/discover/objects.ts";
+import { objects } from "../fixtures/objects.ts";
 import { neverAborted } from "../neverAborted.ts";
 
 const { node, slice, endpoint } = objects;

@@ -3,7 +3,7 @@ import type { LinkStatus } from "../../../lib/contract/status/LinkStatus.ts";
 import type { Peer } from "../../../lib/contract/Peer.ts";
 import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
 import { runCommandLine } from "../../../cli/runCommandLine.ts";
-import { RecordedTerminal } from "../../cli/RecordedTerminal.ts";
+import { RecordedTerminal } from "../RecordedTerminal.ts";
 import { applyLink } from "../applyLink.ts";
 import { Stage, type StageOptions } from "./Stage.ts";
 import type { StageCore } from "./StageCore.ts";

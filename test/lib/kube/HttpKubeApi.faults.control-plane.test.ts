@@ -10,7 +10,7 @@ import { TcpProxy } from "../../lab/stage/TcpProxy.ts";
 import { eventually, patience } from "../../lab/eventually.ts";
 import { neverAborted } from "../../lab/neverAborted.ts";
 import { VirtualClock } from "../../lab/VirtualClock.ts";
-import { FaultyProxy } from "./http/FaultyProxy.ts";
+import { FaultyProxy } from "../../lab/servers/FaultyProxy.ts";
 
 const control = await useControlPlane(import.meta.url);
 

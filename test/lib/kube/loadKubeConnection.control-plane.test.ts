@@ -8,7 +8,7 @@ import { HttpKubeApi } from "../../../lib/kube/http/HttpKubeApi.ts";
 import { loadKubeConnection } from "../../../lib/kube/loadKubeConnection.ts";
 import { useControlPlane } from "../../control-plane/useControlPlane.ts";
 import { VirtualClock } from "../../lab/VirtualClock.ts";
-import { FaultyProxy } from "./http/FaultyProxy.ts";
+import { FaultyProxy } from "../../lab/servers/FaultyProxy.ts";
 import { neverAborted } from "../../lab/neverAborted.ts";
 
 const control = await useControlPlane(import.meta.url);

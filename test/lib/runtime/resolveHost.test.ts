@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, it } from "node:test";
 import { findInHosts, resolveHost, searchNames } from "../../../lib/runtime/resolveHost.ts";
-import { DnsServer } from "../../lab/DnsServer.ts";
+import { DnsServer } from "../../lab/servers/DnsServer.ts";
 import { eventually, patience } from "../../lab/eventually.ts";
 
 const ofPod = "search val.svc.cluster.local svc.cluster.local cluster.local\noptions ndots:5\n";

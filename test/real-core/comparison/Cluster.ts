@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { names } from "../../../lib/contract/names.ts";
 import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
 import { systemClock } from "../../../lib/runtime/Clock.ts";
-import { objects } from "../../agent/discover/objects.ts";
+import { objects } from "../../lab/fixtures/objects.ts";
 import { MemoryApi } from "../../lab/memory-api/MemoryApi.ts";
 import { MemoryApiServer } from "../../lab/memory-api/MemoryApiServer.ts";
 import { openPeersObjects } from "../../lab/memory-api/openNamespace.ts";

@@ -2,17 +2,17 @@ import { DialGraph } from "../../agent/apply/DialGraph.ts";
 import { defaultQuorum } from "../../lab/fake-core/Consensus.ts";
 import type { CoreModel } from "../../lab/fake-core/CoreModel.ts";
 import { ModelProbe } from "../../lab/fake-core/ModelProbe.ts";
-import { ProcessClock } from "../ProcessClock.ts";
-import { SeededRandom } from "../SeededRandom.ts";
+import { ProcessClock } from "../../lab/simulated/ProcessClock.ts";
+import { SeededRandom } from "../../lab/simulated/SeededRandom.ts";
 import { SimulatedAgent } from "../SimulatedAgent.ts";
 import { SimulatedCluster } from "../SimulatedCluster.ts";
 import { networkChoices } from "../SimulatedNetwork.ts";
 import { SimulatedProcess } from "../SimulatedProcess.ts";
-import { SimulatedTime } from "../SimulatedTime.ts";
+import { SimulatedTime } from "../../lab/simulated/SimulatedTime.ts";
 import { SimulatedWebhook } from "../SimulatedWebhook.ts";
 import { Trace } from "../Trace.ts";
 import type { Validator, ValidatorPod } from "../Validator.ts";
-import { fairWeather } from "../Weather.ts";
+import { fairWeather } from "../../lab/simulated/Weather.ts";
 
 const ignore = (): void => undefined;
 

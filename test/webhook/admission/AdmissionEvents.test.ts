@@ -6,7 +6,7 @@ import { AdmissionEvents } from "../../../webhook/admission/AdmissionEvents.ts";
 import { RecordedLog } from "../../lab/RecordedLog.ts";
 import { MemoryApi } from "../../lab/memory-api/MemoryApi.ts";
 import { openNamespace } from "../../lab/memory-api/openNamespace.ts";
-import { SeededRandom } from "../../simulation/SeededRandom.ts";
+import { SeededRandom } from "../../lab/simulated/SeededRandom.ts";
 import { VirtualClock } from "../../lab/VirtualClock.ts";
 
 class Scene {

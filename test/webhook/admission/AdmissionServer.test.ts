@@ -7,7 +7,7 @@ import * as fc from "fast-check";
 import type { AdmissionResponse } from "../../../webhook/admission/admissionReview.ts";
 import { eventually, longPatience, patience } from "../../lab/eventually.ts";
 import { arbitraryPods } from "../inject/arbitraryPods.ts";
-import { injectionContext } from "../inject/injectionContext.ts";
+import { injectionContext } from "../../lab/fixtures/injectionContext.ts";
 import { admissionReview } from "./admissionReview.ts";
 import { selfSigned } from "./selfSigned.ts";
 import { TestAdmission } from "./TestAdmission.ts";

@@ -12,7 +12,7 @@ import { admissionLimits } from "../../../webhook/admission/admissionLimits.ts";
 import { AdmissionServer } from "../../../webhook/admission/AdmissionServer.ts";
 import type { InjectionContext } from "../../../webhook/inject/InjectionDecision.ts";
 import { eventually, longPatience } from "../../lab/eventually.ts";
-import { injectionContext } from "../inject/injectionContext.ts";
+import { injectionContext } from "../../lab/fixtures/injectionContext.ts";
 import { selfSigned } from "./selfSigned.ts";
 
 export interface Answer {

@@ -6,7 +6,7 @@ import { decideRequest } from "../../../webhook/admission/ReviewHandler.ts";
 import { mutatedJson } from "../../fuzz/fuzz.ts";
 import { arbitraryPods } from "../inject/arbitraryPods.ts";
 import { goldenCases } from "../inject/goldenCases.ts";
-import { injectionContext } from "../inject/injectionContext.ts";
+import { injectionContext } from "../../lab/fixtures/injectionContext.ts";
 import { patchPod } from "../inject/patchPod.ts";
 import { admissionReview } from "./admissionReview.ts";
 

@@ -6,7 +6,7 @@ import { planInjection } from "../../../webhook/inject/planInjection.ts";
 import { callServer } from "../../control-plane/callServer.ts";
 import type { ControlPlane } from "../../control-plane/useControlPlane.ts";
 import { TestAdmission } from "../admission/TestAdmission.ts";
-import { injectionContext } from "./injectionContext.ts";
+import { injectionContext } from "../../lab/fixtures/injectionContext.ts";
 import { patchPod } from "./patchPod.ts";
 
 /** A LimitRange or a ResourceQuota. */

@@ -10,7 +10,7 @@ import { useControlPlane } from "../../control-plane/useControlPlane.ts";
 import { mutatedJson } from "../../fuzz/fuzz.ts";
 import { arbitraryPods } from "./arbitraryPods.ts";
 import { goldenCases } from "./goldenCases.ts";
-import { injectionContext } from "./injectionContext.ts";
+import { injectionContext } from "../../lab/fixtures/injectionContext.ts";
 import { patchPod } from "./patchPod.ts";
 
 const control = await useControlPlane(import.meta.url);

@@ -7,7 +7,7 @@ import { callServer } from "../../control-plane/callServer.ts";
 import { useControlPlane } from "../../control-plane/useControlPlane.ts";
 import { TestAdmission } from "../admission/TestAdmission.ts";
 import { goldenCases } from "./goldenCases.ts";
-import { injectionContext } from "./injectionContext.ts";
+import { injectionContext } from "../../lab/fixtures/injectionContext.ts";
 import { patchPod } from "./patchPod.ts";
 
 const control = await useControlPlane(import.meta.url);

@@ -5,7 +5,7 @@ import { annotations } from "../../../lib/contract/names.ts";
 import { planInjection } from "../../../webhook/inject/planInjection.ts";
 import { useControlPlane } from "../../control-plane/useControlPlane.ts";
 import { arbitraryPods } from "../inject/arbitraryPods.ts";
-import { injectionContext } from "../inject/injectionContext.ts";
+import { injectionContext } from "../../lab/fixtures/injectionContext.ts";
 import { patchPod } from "../inject/patchPod.ts";
 import { comparablePod } from "./comparablePod.ts";
 import { PolicyNamespaces } from "./PolicyNamespaces.ts";

@@ -3,7 +3,7 @@ import { after, before, describe, it } from "node:test";
 import { planInjection } from "../../../webhook/inject/planInjection.ts";
 import { useControlPlane } from "../../control-plane/useControlPlane.ts";
 import { goldenCases } from "../inject/goldenCases.ts";
-import { injectionContext } from "../inject/injectionContext.ts";
+import { injectionContext } from "../../lab/fixtures/injectionContext.ts";
 import { patchPod } from "../inject/patchPod.ts";
 import { comparablePod } from "./comparablePod.ts";
 import { PolicyNamespaces } from "./PolicyNamespaces.ts";

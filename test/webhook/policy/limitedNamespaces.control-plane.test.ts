@@ -7,7 +7,7 @@ import { planPolicyInjection } from "../../../webhook/policy/planPolicyInjection
 import { skipReasons } from "../../../webhook/inject/InjectionDecision.ts";
 import { useControlPlane } from "../../control-plane/useControlPlane.ts";
 import { arbitraryDemands, arbitraryLimits } from "../inject/arbitraryLimits.ts";
-import { injectionContext } from "../inject/injectionContext.ts";
+import { injectionContext } from "../../lab/fixtures/injectionContext.ts";
 import { hasAgent, LimitedNamespaces, type StoredPod } from "../inject/LimitedNamespaces.ts";
 import { type CreatedPod, PolicyNamespaces } from "./PolicyNamespaces.ts";
 

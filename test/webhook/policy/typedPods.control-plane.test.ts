@@ -8,7 +8,7 @@ import { readResourceQuota } from "../../../webhook/inject/resources/ResourceQuo
 import { foldLimits } from "../../../webhook/policy/foldLimits.ts";
 import { useControlPlane } from "../../control-plane/useControlPlane.ts";
 import { cautionCases } from "../inject/cautionCases.ts";
-import { injectionContext } from "../inject/injectionContext.ts";
+import { injectionContext } from "../../lab/fixtures/injectionContext.ts";
 import { patchPod } from "../inject/patchPod.ts";
 import { portCases } from "../inject/portCases.ts";
 import { comparablePod } from "./comparablePod.ts";

@@ -10,7 +10,7 @@ import { ProvisionWriter } from "../../../webhook/provision/write/ProvisionWrite
 import { useControlPlane } from "../../control-plane/useControlPlane.ts";
 import { eventually, longPatience, patience } from "../../lab/eventually.ts";
 import { patientCall } from "../../lab/neverAborted.ts";
-import { RunningProvisioner } from "./RunningProvisioner.ts";
+import { RunningProvisioner } from "../../lab/scenes/RunningProvisioner.ts";
 
 const control = await useControlPlane(import.meta.url);
 

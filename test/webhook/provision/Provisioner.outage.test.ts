@@ -5,8 +5,8 @@ import { ApiError } from "../../../lib/kube/ApiError.ts";
 import type { KubeObject, RoleBinding } from "../../../lib/kube/KubeObject.ts";
 import { TroubledApi } from "../../lab/TroubledApi.ts";
 import { VirtualClock } from "../../lab/VirtualClock.ts";
-import { makePod } from "./makePod.ts";
-import { RunningProvisioner } from "./RunningProvisioner.ts";
+import { makePod } from "../../lab/fixtures/makePod.ts";
+import { RunningProvisioner } from "../../lab/scenes/RunningProvisioner.ts";
 
 const minute = 60_000;
 const overloaded = new ApiError({ status: 429, reason: "TooManyRequests", message: "too many requests" });

@@ -7,7 +7,7 @@ import { type ApiCall, InterceptedApi, type MakeCall } from "../../lab/Intercept
 import { MemoryApi } from "../../lab/memory-api/MemoryApi.ts";
 import { neverAborted } from "../../lab/neverAborted.ts";
 import { VirtualClock } from "../../lab/VirtualClock.ts";
-import { RunningProvisioner } from "./RunningProvisioner.ts";
+import { RunningProvisioner } from "../../lab/scenes/RunningProvisioner.ts";
 
 const call = { signal: neverAborted };
 

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { it } from "node:test";
 import { useControlPlane } from "../../control-plane/useControlPlane.ts";
 import { readLimits } from "../../lab/stage/readLimits.ts";
-import { WebhookAmongNamespaces } from "./WebhookAmongNamespaces.ts";
+import { WebhookAmongNamespaces } from "../../lab/scenes/WebhookAmongNamespaces.ts";
 
 const control = await useControlPlane(import.meta.url, { alone: true });
 /** `npm run test:namespaces` uses 500. */

@@ -3,13 +3,13 @@ import { describe, it } from "node:test";
 import { labels } from "../../../lib/contract/names.ts";
 import type { ConfigMap } from "../../../lib/kube/KubeObject.ts";
 import { ownLabels } from "../../../webhook/provision/plan/ownership.ts";
-import { makePeer } from "../../agent/publish/makePeer.ts";
-import { makeStored } from "../../agent/publish/makeStored.ts";
+import { makePeer } from "../../lab/fixtures/makePeer.ts";
+import { makeStored } from "../../lab/fixtures/makeStored.ts";
 import { MemoryApi } from "../../lab/memory-api/MemoryApi.ts";
 import { TroubledApi } from "../../lab/TroubledApi.ts";
 import { VirtualClock } from "../../lab/VirtualClock.ts";
-import { makePod } from "./makePod.ts";
-import { RunningProvisioner } from "./RunningProvisioner.ts";
+import { makePod } from "../../lab/fixtures/makePod.ts";
+import { RunningProvisioner } from "../../lab/scenes/RunningProvisioner.ts";
 
 const call = { signal: new AbortController().signal };
 

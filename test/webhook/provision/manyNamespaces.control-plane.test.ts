@@ -7,7 +7,7 @@ import { systemClock } from "../../../lib/runtime/Clock.ts";
 import { useControlPlane } from "../../control-plane/useControlPlane.ts";
 import { eventually, longPatience, patience } from "../../lab/eventually.ts";
 import { patientCall } from "../../lab/neverAborted.ts";
-import { RunningProvisioner } from "./RunningProvisioner.ts";
+import { RunningProvisioner } from "../../lab/scenes/RunningProvisioner.ts";
 
 const control = await useControlPlane(import.meta.url);
 /** `npm run test:namespaces` uses 500. */

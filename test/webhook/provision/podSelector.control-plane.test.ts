@@ -6,7 +6,7 @@ import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
 import { systemClock } from "../../../lib/runtime/Clock.ts";
 import { useControlPlane } from "../../control-plane/useControlPlane.ts";
 import { eventually, longPatience } from "../../lab/eventually.ts";
-import { RunningProvisioner } from "./RunningProvisioner.ts";
+import { RunningProvisioner } from "../../lab/scenes/RunningProvisioner.ts";
 
 const control = await useControlPlane(import.meta.url);
 

@@ -4,7 +4,7 @@ import type { AddressInfo } from "node:net";
 import { knownPassphrases } from "../../../lib/contract/networks.ts";
 import { renderPeers } from "../../../lib/contract/renderPeers.ts";
 import { systemClock as clock } from "../../../lib/runtime/Clock.ts";
-import { makeValidator } from "../../../test/agent/apply/makeValidator.ts";
+import { makeValidator } from "../../../test/lab/fixtures/makeValidator.ts";
 import { MountedConfigMap } from "../../../test/lab/stage/MountedConfigMap.ts";
 import { CoreModel } from "../../../test/lab/fake-core/CoreModel.ts";
 import { FakeCore } from "../../../test/lab/fake-core/FakeCore.ts";

@@ -8,7 +8,7 @@ import { knownPassphrases } from "../../../lib/contract/networks.ts";
 import { systemClock as clock } from "../../../lib/runtime/Clock.ts";
 import { RunningAgent } from "../../../test/lab/fleet/RunningAgent.ts";
 import { ValidatorFleet } from "../../../test/lab/fleet/ValidatorFleet.ts";
-import { podObject } from "../../../test/cli/status/statusObservation.ts";
+import { podObject } from "../../../test/lab/fixtures/statusObservation.ts";
 import { FakeCore } from "../../../test/lab/fake-core/FakeCore.ts";
 import { FakeNetwork } from "../../../test/lab/fake-core/FakeNetwork.ts";
 import { MemoryApi } from "../../../test/lab/memory-api/MemoryApi.ts";

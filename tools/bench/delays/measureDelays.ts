@@ -1,7 +1,7 @@
 import { setTimeout as pass } from "node:timers/promises";
 import type { ConfigMap } from "../../../lib/kube/KubeObject.ts";
-import { makePeer } from "../../../test/agent/publish/makePeer.ts";
-import { PublishingCandidate } from "../../../test/agent/publish/PublishingCandidate.ts";
+import { makePeer } from "../../../test/lab/fixtures/makePeer.ts";
+import { PublishingCandidate } from "../../../test/lab/scenes/PublishingCandidate.ts";
 import type { ControlPlane } from "../../../test/control-plane/useControlPlane.ts";
 import { eachCall } from "../../../test/lab/eachCall.ts";
 import { eventually, longPatience } from "../../../test/lab/eventually.ts";

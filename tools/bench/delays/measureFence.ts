@@ -1,7 +1,7 @@
 import { annotations } from "../../../lib/contract/names.ts";
-import { makePeer } from "../../../test/agent/publish/makePeer.ts";
-import { makeStored } from "../../../test/agent/publish/makeStored.ts";
-import { AttackedCluster, type Caller } from "../../../test/attacks/AttackedCluster.ts";
+import { makePeer } from "../../../test/lab/fixtures/makePeer.ts";
+import { makeStored } from "../../../test/lab/fixtures/makeStored.ts";
+import { AttackedCluster, type Caller } from "../../../test/lab/scenes/AttackedCluster.ts";
 import type { ControlPlane } from "../../../test/control-plane/useControlPlane.ts";
 import { eventually, patience } from "../../../test/lab/eventually.ts";
 import type { Figure } from "../../report/Figure.ts";

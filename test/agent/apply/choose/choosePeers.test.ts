@@ -9,8 +9,8 @@ import type {
 } from "../../../../agent/apply/choose/choosePeers.ts";
 import type { MountedDocument } from "../../../../agent/files/MountedList.ts";
 import type { Peer } from "../../../../lib/contract/Peer.ts";
-import { makeDocument } from "../makeDocument.ts";
-import { makeValidator } from "../makeValidator.ts";
+import { makeDocument } from "../../../lab/fixtures/makeDocument.ts";
+import { makeValidator } from "../../../lab/fixtures/makeValidator.ts";
 
 const [own, two, three] = [makeValidator(1), makeValidator(2), makeValidator(3)];
 

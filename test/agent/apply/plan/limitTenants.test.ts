@@ -3,7 +3,7 @@ import { describe, it } from "node:test";
 import type { PeerTarget } from "../../../../agent/apply/identify/PeerTarget.ts";
 import { limitTenants } from "../../../../agent/apply/plan/limitTargets.ts";
 import type { FormerDial } from "../../../../agent/apply/history/TenantDials.ts";
-import { makeValidator } from "../makeValidator.ts";
+import { makeValidator } from "../../../lab/fixtures/makeValidator.ts";
 
 function missing(index: number, namespace: string): PeerTarget {
   const peer = makeValidator(index, { namespace });

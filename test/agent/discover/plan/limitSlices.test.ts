@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { objects } from "../objects.ts";
-import { viewOf } from "../viewOf.ts";
+import { objects } from "../../../lab/fixtures/objects.ts";
+import { viewOf } from "../../../lab/fixtures/viewOf.ts";
 
 const { endpoint, node, slice } = objects;
 

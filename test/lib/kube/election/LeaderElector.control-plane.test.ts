@@ -9,9 +9,9 @@ import { systemClock as clock } from "../../../../lib/runtime/Clock.ts";
 import { useControlPlane } from "../../../control-plane/useControlPlane.ts";
 import { eventually, longPatience, patience } from "../../../lab/eventually.ts";
 import { neverAborted } from "../../../lab/neverAborted.ts";
-import { Candidate } from "./Candidate.ts";
+import { Candidate } from "../../../lab/scenes/Candidate.ts";
 import { quickTiming } from "./quickTiming.ts";
-import { FaultyProxy } from "../http/FaultyProxy.ts";
+import { FaultyProxy } from "../../../lab/servers/FaultyProxy.ts";
 
 const control = await useControlPlane(import.meta.url);
 const apiVersion = "coordination.k8s.io/v1";

@@ -8,8 +8,8 @@ import { Heartbeat } from "../../../../lib/runtime/Heartbeat.ts";
 import { peersObjects } from "../../../lab/peersObjects.ts";
 import { type RecordedCall, TroubledApi } from "../../../lab/TroubledApi.ts";
 import { VirtualClock } from "../../../lab/VirtualClock.ts";
-import { Candidate } from "./Candidate.ts";
-import type { CandidateOptions } from "./Candidate.ts";
+import { Candidate } from "../../../lab/scenes/Candidate.ts";
+import type { CandidateOptions } from "../../../lab/scenes/Candidate.ts";
 
 const minute = 60_000;
 let clock = new VirtualClock();

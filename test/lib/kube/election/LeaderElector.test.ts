@@ -7,8 +7,8 @@ import { Heartbeat } from "../../../../lib/runtime/Heartbeat.ts";
 import { peersObjects } from "../../../lab/peersObjects.ts";
 import { TroubledApi } from "../../../lab/TroubledApi.ts";
 import { VirtualClock } from "../../../lab/VirtualClock.ts";
-import { Candidate } from "./Candidate.ts";
-import type { CandidateOptions } from "./Candidate.ts";
+import { Candidate } from "../../../lab/scenes/Candidate.ts";
+import type { CandidateOptions } from "../../../lab/scenes/Candidate.ts";
 
 const hour = 3_600_000;
 let clock = new VirtualClock();

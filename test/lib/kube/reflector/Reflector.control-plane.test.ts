@@ -7,8 +7,8 @@ import { systemClock } from "../../../../lib/runtime/Clock.ts";
 import { useControlPlane } from "../../../control-plane/useControlPlane.ts";
 import { eventually, longPatience, patience } from "../../../lab/eventually.ts";
 import { neverAborted } from "../../../lab/neverAborted.ts";
-import { FaultyProxy } from "../http/FaultyProxy.ts";
-import type { Fault } from "../http/FaultyProxy.ts";
+import { FaultyProxy } from "../../../lab/servers/FaultyProxy.ts";
+import type { Fault } from "../../../lab/servers/FaultyProxy.ts";
 
 const control = await useControlPlane(import.meta.url);
 let scenes = 0;

@@ -16,7 +16,7 @@ import { buildResponse } from "../../../../webhook/admission/admissionReview.ts"
 import { planInjection } from "../../../../webhook/inject/planInjection.ts";
 import { lineProgress, prepareBinaries } from "../../../control-plane/binaries.ts";
 import { kubeconfigText } from "../../../lab/stage/kubeconfigText.ts";
-import { injectionContext } from "../../../webhook/inject/injectionContext.ts";
+import { injectionContext } from "../../../lab/fixtures/injectionContext.ts";
 
 const folder = await prepareBinaries(process.env, lineProgress(console.log), controllerRuntime);
 

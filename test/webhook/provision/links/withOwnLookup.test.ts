@@ -4,7 +4,7 @@ import { it } from "node:test";
 import { HttpKubeApi } from "../../../../lib/kube/http/HttpKubeApi.ts";
 import { systemClock as clock } from "../../../../lib/runtime/Clock.ts";
 import { withOwnLookup } from "../../../../webhook/provision/links/withOwnLookup.ts";
-import { DnsServer } from "../../../lab/DnsServer.ts";
+import { DnsServer } from "../../../lab/servers/DnsServer.ts";
 import { MemoryApi } from "../../../lab/memory-api/MemoryApi.ts";
 import { MemoryApiServer } from "../../../lab/memory-api/MemoryApiServer.ts";
 

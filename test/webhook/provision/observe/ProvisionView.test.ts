@@ -10,7 +10,7 @@ import {
 import { TroubledApi } from "../../../lab/TroubledApi.ts";
 import { MemoryApi } from "../../../lab/memory-api/MemoryApi.ts";
 import { VirtualClock } from "../../../lab/VirtualClock.ts";
-import { provisionSettings } from "../emptyCluster.ts";
+import { provisionSettings } from "../../../lab/fixtures/emptyCluster.ts";
 
 const settings = { ...provisionSettings, apiPorts: [6443] };
 

@@ -7,7 +7,7 @@ import { AccountCheck } from "../../../../webhook/provision/survey/AccountCheck.
 import { planAccountChecks } from "../../../../webhook/provision/survey/planAccountChecks.ts";
 import { RecordedLog } from "../../../lab/RecordedLog.ts";
 import { VirtualClock } from "../../../lab/VirtualClock.ts";
-import { makePod } from "../makePod.ts";
+import { makePod } from "../../../lab/fixtures/makePod.ts";
 
 const a = { namespace: "one", name: "validator" };
 

@@ -9,8 +9,8 @@ import { systemRandom } from "../../../../lib/runtime/Random.ts";
 import { MemoryApi } from "../../../lab/memory-api/MemoryApi.ts";
 import { RecordedLog } from "../../../lab/RecordedLog.ts";
 import { VirtualClock } from "../../../lab/VirtualClock.ts";
-import { makePod, type PodTraits } from "../makePod.ts";
-import { RunningProvisioner } from "../RunningProvisioner.ts";
+import { makePod, type PodTraits } from "../../../lab/fixtures/makePod.ts";
+import { RunningProvisioner } from "../../../lab/scenes/RunningProvisioner.ts";
 
 const [minute, hour] = [60_000, 3_600_000];
 

@@ -4,10 +4,10 @@ import { annotations } from "../../../../lib/contract/names.ts";
 import type { KubeObject } from "../../../../lib/kube/KubeObject.ts";
 import { systemClock } from "../../../../lib/runtime/Clock.ts";
 import { storeMutations } from "../../../../webhook/provision/write/storeMutations.ts";
-import { makePeer } from "../../../agent/publish/makePeer.ts";
-import { makeStored } from "../../../agent/publish/makeStored.ts";
-import { AttackedCluster, type Caller } from "../../../attacks/AttackedCluster.ts";
-import { eventuallySays } from "../../../attacks/outcome.ts";
+import { makePeer } from "../../../lab/fixtures/makePeer.ts";
+import { makeStored } from "../../../lab/fixtures/makeStored.ts";
+import { AttackedCluster, type Caller } from "../../../lab/scenes/AttackedCluster.ts";
+import { eventuallySays } from "../../../lab/outcome.ts";
 import { useControlPlane } from "../../../control-plane/useControlPlane.ts";
 
 const control = await useControlPlane(import.meta.url, { since: 36 });

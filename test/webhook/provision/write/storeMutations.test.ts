@@ -3,12 +3,12 @@ import { describe, it } from "node:test";
 import type { Lease } from "../../../../lib/kube/election/Lease.ts";
 import type { KubeObject } from "../../../../lib/kube/KubeObject.ts";
 import type { WriteOptions } from "../../../../lib/kube/KubeApi.ts";
-import { makePeer } from "../../../agent/publish/makePeer.ts";
-import { makeStored } from "../../../agent/publish/makeStored.ts";
+import { makePeer } from "../../../lab/fixtures/makePeer.ts";
+import { makeStored } from "../../../lab/fixtures/makeStored.ts";
 import { MemoryApi } from "../../../lab/memory-api/MemoryApi.ts";
 import { peersObjects } from "../../../lab/peersObjects.ts";
 import { VirtualClock } from "../../../lab/VirtualClock.ts";
-import { RunningProvisioner } from "../RunningProvisioner.ts";
+import { RunningProvisioner } from "../../../lab/scenes/RunningProvisioner.ts";
 
 const call = { signal: new AbortController().signal };
 const { namespace } = peersObjects.configMap;

@@ -1,8 +1,8 @@
-import { ApiError } from "../../lib/kube/ApiError.ts";
-import type { Collection, KubeApi, WatchEvent, WatchOptions } from "../../lib/kube/KubeApi.ts";
-import type { KubeObject } from "../../lib/kube/KubeObject.ts";
-import { NestedAbort } from "../../lib/runtime/NestedAbort.ts";
-import { type ApiCall, InterceptedApi, type MakeCall, type Reads } from "../lab/InterceptedApi.ts";
+import { ApiError } from "../../../lib/kube/ApiError.ts";
+import type { Collection, KubeApi, WatchEvent, WatchOptions } from "../../../lib/kube/KubeApi.ts";
+import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
+import { NestedAbort } from "../../../lib/runtime/NestedAbort.ts";
+import { type ApiCall, InterceptedApi, type MakeCall, type Reads } from "../InterceptedApi.ts";
 import type { ApiLine } from "./ApiLine.ts";
 
 /** One watch over a faulty connection. */

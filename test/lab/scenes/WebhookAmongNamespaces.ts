@@ -4,14 +4,14 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { labels } from "../../../lib/contract/names.ts";
 import type { ConfigMap, KubeObject } from "../../../lib/kube/KubeObject.ts";
-import { makePeer } from "../../agent/publish/makePeer.ts";
-import { makeStored } from "../../agent/publish/makeStored.ts";
+import { makePeer } from "../fixtures/makePeer.ts";
+import { makeStored } from "../fixtures/makeStored.ts";
 import type { ControlPlane } from "../../control-plane/useControlPlane.ts";
-import { eventually, longPatience } from "../../lab/eventually.ts";
-import { neverAborted } from "../../lab/neverAborted.ts";
-import { RealPlane } from "../../lab/stage/planes.ts";
-import { readWebhookImage } from "../../lab/stage/readLimits.ts";
-import { WebhookReplica } from "../../lab/stage/WebhookReplica.ts";
+import { eventually, longPatience } from "../eventually.ts";
+import { neverAborted } from "../neverAborted.ts";
+import { RealPlane } from "../stage/planes.ts";
+import { readWebhookImage } from "../stage/readLimits.ts";
+import { WebhookReplica } from "../stage/WebhookReplica.ts";
 
 const folder = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 

@@ -6,16 +6,16 @@ import type { MountedDocument } from "../../../agent/files/MountedList.ts";
 import type { PodEvent } from "../../../agent/PodEvents.ts";
 import type { ApplierStatus } from "../../../lib/contract/status/AgentStatus.ts";
 import type { Peer } from "../../../lib/contract/Peer.ts";
-import { CoreModel, type CoreModelOptions, type RecordedRequest } from "../../lab/fake-core/CoreModel.ts";
-import { FakeNetwork } from "../../lab/fake-core/FakeNetwork.ts";
-import { ModelCoreApi } from "../../lab/fake-core/ModelCoreApi.ts";
-import { ModelProbe } from "../../lab/fake-core/ModelProbe.ts";
-import { RecordedLog } from "../../lab/RecordedLog.ts";
-import { VirtualClock } from "../../lab/VirtualClock.ts";
-import { makeDocument } from "./makeDocument.ts";
-import { makeValidator } from "./makeValidator.ts";
-import { RecordedApplyMetrics } from "./RecordedApplyMetrics.ts";
-import { ScriptedPeerView } from "./ScriptedPeerView.ts";
+import { CoreModel, type CoreModelOptions, type RecordedRequest } from "../fake-core/CoreModel.ts";
+import { FakeNetwork } from "../fake-core/FakeNetwork.ts";
+import { ModelCoreApi } from "../fake-core/ModelCoreApi.ts";
+import { ModelProbe } from "../fake-core/ModelProbe.ts";
+import { RecordedLog } from "../RecordedLog.ts";
+import { VirtualClock } from "../VirtualClock.ts";
+import { makeDocument } from "../fixtures/makeDocument.ts";
+import { makeValidator } from "../fixtures/makeValidator.ts";
+import { RecordedApplyMetrics } from "../RecordedApplyMetrics.ts";
+import { ScriptedPeerView } from "../ScriptedPeerView.ts";
 
 const passphrase = "Test SDF Network ; September 2015";
 

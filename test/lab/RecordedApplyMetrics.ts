@@ -1,4 +1,4 @@
-import type { ApplyGauges, ApplyMetrics } from "../../../agent/apply/ApplyMetrics.ts";
+import type { ApplyGauges, ApplyMetrics } from "../../agent/apply/ApplyMetrics.ts";
 
 /** Metrics that record each count as one line. */
 export class RecordedApplyMetrics implements ApplyMetrics {

@@ -1,9 +1,9 @@
 import { fileURLToPath } from "node:url";
-import type { HttpKubeApi } from "../../lib/kube/http/HttpKubeApi.ts";
-import type { KubeObject } from "../../lib/kube/KubeObject.ts";
-import type { ControlPlane } from "../control-plane/useControlPlane.ts";
+import type { HttpKubeApi } from "../../../lib/kube/http/HttpKubeApi.ts";
+import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
+import type { ControlPlane } from "../../control-plane/useControlPlane.ts";
 
-const chart = fileURLToPath(new URL("../../charts/stellar-peer-discovery", import.meta.url));
+const chart = fileURLToPath(new URL("../../../charts/stellar-peer-discovery", import.meta.url));
 const rbac = "rbac.authorization.k8s.io";
 
 /**

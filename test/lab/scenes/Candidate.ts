@@ -1,11 +1,11 @@
-import type { Leadership } from "../../../../lib/contract/status/AgentStatus.ts";
-import type { ElectionTiming } from "../../../../lib/kube/election/electionTiming.ts";
-import { type ElectionTerm, LeaderElector } from "../../../../lib/kube/election/LeaderElector.ts";
-import type { KubeApi } from "../../../../lib/kube/KubeApi.ts";
-import type { Clock } from "../../../../lib/runtime/Clock.ts";
-import type { Heartbeat } from "../../../../lib/runtime/Heartbeat.ts";
-import type { Random } from "../../../../lib/runtime/Random.ts";
-import { RecordedLog } from "../../../lab/RecordedLog.ts";
+import type { Leadership } from "../../../lib/contract/status/AgentStatus.ts";
+import type { ElectionTiming } from "../../../lib/kube/election/electionTiming.ts";
+import { type ElectionTerm, LeaderElector } from "../../../lib/kube/election/LeaderElector.ts";
+import type { KubeApi } from "../../../lib/kube/KubeApi.ts";
+import type { Clock } from "../../../lib/runtime/Clock.ts";
+import type { Heartbeat } from "../../../lib/runtime/Heartbeat.ts";
+import type { Random } from "../../../lib/runtime/Random.ts";
+import { RecordedLog } from "../RecordedLog.ts";
 
 export interface CandidateOptions {
   readonly api: KubeApi;

@@ -8,7 +8,7 @@ import { systemRandom } from "../../../lib/runtime/Random.ts";
 import { parseInjectionSettings } from "../../../webhook/inject/injectionSettings.ts";
 import { ProvisionPrometheus } from "../../../webhook/provision/ProvisionPrometheus.ts";
 import { Provisioner, type ProvisionerOptions } from "../../../webhook/provision/Provisioner.ts";
-import { RecordedLog } from "../../lab/RecordedLog.ts";
+import { RecordedLog } from "../RecordedLog.ts";
 
 export interface RunningProvisionerOptions {
   readonly api: KubeApi;

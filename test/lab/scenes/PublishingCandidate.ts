@@ -6,9 +6,9 @@ import type { KubeConnection } from "../../../lib/kube/KubeConnection.ts";
 import type { ElectionTerm } from "../../../lib/kube/election/LeaderElector.ts";
 import { systemClock as clock } from "../../../lib/runtime/Clock.ts";
 import { systemRandom as random } from "../../../lib/runtime/Random.ts";
-import { Candidate } from "../../lib/kube/election/Candidate.ts";
-import { RecordedLog } from "../../lab/RecordedLog.ts";
-import { unasked } from "./unasked.ts";
+import { Candidate } from "./Candidate.ts";
+import { RecordedLog } from "../RecordedLog.ts";
+import { unasked } from "../fixtures/unasked.ts";
 
 export interface PublishingCandidateOptions {
   readonly connection: KubeConnection;

@@ -1,6 +1,6 @@
 import { ApiError } from "../../lib/kube/ApiError.ts";
 import { systemClock } from "../../lib/runtime/Clock.ts";
-import { type ApiCall, InterceptedApi, type MakeCall } from "../lab/InterceptedApi.ts";
+import { type ApiCall, InterceptedApi, type MakeCall } from "./InterceptedApi.ts";
 
 /** Milliseconds between attempts. */
 const pause = 500;

@@ -1,4 +1,4 @@
-import type { Clock } from "../../lib/runtime/Clock.ts";
+import type { Clock } from "../../../lib/runtime/Clock.ts";
 import type { SimulatedTime } from "./SimulatedTime.ts";
 
 const sleeping = Symbol("sleeping");

@@ -1,5 +1,5 @@
-import { ApiError } from "../../lib/kube/ApiError.ts";
-import type { Clock } from "../../lib/runtime/Clock.ts";
+import { ApiError } from "../../../lib/kube/ApiError.ts";
+import type { Clock } from "../../../lib/runtime/Clock.ts";
 import type { SeededRandom } from "./SeededRandom.ts";
 import { fairWeather, type Weather } from "./Weather.ts";
 

@@ -8,8 +8,8 @@ import { ApiError } from "../../../lib/kube/ApiError.ts";
 import type { DeleteOptions, ObjectReference, Patch, WriteOptions } from "../../../lib/kube/KubeApi.ts";
 import type { ClusterPod, KubeObject } from "../../../lib/kube/KubeObject.ts";
 import type { Clock } from "../../../lib/runtime/Clock.ts";
-import { MemoryApi } from "../../lab/memory-api/MemoryApi.ts";
-import { installation } from "../cluster/installation.ts";
+import { MemoryApi } from "../memory-api/MemoryApi.ts";
+import { installation } from "../fixtures/installation.ts";
 
 /** The processes in the pods. */
 export interface Containers {

@@ -1,16 +1,16 @@
-import { renderLink } from "../../../../cli/link/linkReader.ts";
-import type { LinkStatus } from "../../../../lib/contract/status/LinkStatus.ts";
-import type { Peer } from "../../../../lib/contract/Peer.ts";
-import type { ApiError } from "../../../../lib/kube/ApiError.ts";
-import type { Collection, KubeApi, WatchEvent, WatchOptions } from "../../../../lib/kube/KubeApi.ts";
-import type { EndpointSlice, KubeObject } from "../../../../lib/kube/KubeObject.ts";
-import { viewOf } from "../../../agent/discover/viewOf.ts";
-import { makeStored } from "../../../agent/publish/makeStored.ts";
-import { applyLink } from "../../../lab/applyLink.ts";
-import { type ApiCall, InterceptedApi, type MakeCall } from "../../../lab/InterceptedApi.ts";
-import { MemoryApi } from "../../../lab/memory-api/MemoryApi.ts";
-import { VirtualClock } from "../../../lab/VirtualClock.ts";
-import { RunningProvisioner } from "../RunningProvisioner.ts";
+import { renderLink } from "../../../cli/link/linkReader.ts";
+import type { LinkStatus } from "../../../lib/contract/status/LinkStatus.ts";
+import type { Peer } from "../../../lib/contract/Peer.ts";
+import type { ApiError } from "../../../lib/kube/ApiError.ts";
+import type { Collection, KubeApi, WatchEvent, WatchOptions } from "../../../lib/kube/KubeApi.ts";
+import type { EndpointSlice, KubeObject } from "../../../lib/kube/KubeObject.ts";
+import { viewOf } from "../fixtures/viewOf.ts";
+import { makeStored } from "../fixtures/makeStored.ts";
+import { applyLink } from "../applyLink.ts";
+import { type ApiCall, InterceptedApi, type MakeCall } from "../InterceptedApi.ts";
+import { MemoryApi } from "../memory-api/MemoryApi.ts";
+import { VirtualClock } from "../VirtualClock.ts";
+import { RunningProvisioner } from "./RunningProvisioner.ts";
 
 const namespace = "stellar-system";
 

@@ -1,17 +1,17 @@
 import assert from "node:assert/strict";
-import { runCommandLine } from "../../../../cli/runCommandLine.ts";
-import { HttpKubeApi } from "../../../../lib/kube/http/HttpKubeApi.ts";
-import type { KubeConnection } from "../../../../lib/kube/KubeConnection.ts";
-import { systemClock as clock } from "../../../../lib/runtime/Clock.ts";
-import { systemRandom as random } from "../../../../lib/runtime/Random.ts";
-import { LinkedCluster } from "../../../../webhook/provision/links/LinkedCluster.ts";
-import { RecordedTerminal } from "../../../cli/RecordedTerminal.ts";
-import type { ControlPlane } from "../../../control-plane/useControlPlane.ts";
-import { applyLink } from "../../../lab/applyLink.ts";
-import { MemoryApi } from "../../../lab/memory-api/MemoryApi.ts";
-import { TcpProxy } from "../../../lab/stage/TcpProxy.ts";
-import { eventually, patience } from "../../../lab/eventually.ts";
-import { neverAborted } from "../../../lab/neverAborted.ts";
+import { runCommandLine } from "../../../cli/runCommandLine.ts";
+import { HttpKubeApi } from "../../../lib/kube/http/HttpKubeApi.ts";
+import type { KubeConnection } from "../../../lib/kube/KubeConnection.ts";
+import { systemClock as clock } from "../../../lib/runtime/Clock.ts";
+import { systemRandom as random } from "../../../lib/runtime/Random.ts";
+import { LinkedCluster } from "../../../webhook/provision/links/LinkedCluster.ts";
+import { RecordedTerminal } from "../RecordedTerminal.ts";
+import type { ControlPlane } from "../../control-plane/useControlPlane.ts";
+import { applyLink } from "../applyLink.ts";
+import { MemoryApi } from "../memory-api/MemoryApi.ts";
+import { TcpProxy } from "../stage/TcpProxy.ts";
+import { eventually, patience } from "../eventually.ts";
+import { neverAborted } from "../neverAborted.ts";
 
 /** Follows the list on a real API server as another cluster's provisioner would, and counts the bytes received. */
 export class MeasuredLink {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { ApiError } from "../../lib/kube/ApiError.ts";
-import { eventually, patience } from "../lab/eventually.ts";
+import { eventually, patience } from "./eventually.ts";
 
 /** Returns `accepted` or the server's error message. */
 export async function outcome(work: Promise<unknown>): Promise<string> {

@@ -1,4 +1,4 @@
-import type { Random } from "../../lib/runtime/Random.ts";
+import type { Random } from "../../../lib/runtime/Random.ts";
 
 /** The simulation's only source of randomness. The same seed gives the same numbers (mulberry32). */
 export class SeededRandom implements Random {

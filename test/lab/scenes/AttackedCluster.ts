@@ -1,17 +1,17 @@
 import assert from "node:assert/strict";
-import { labels } from "../../lib/contract/names.ts";
-import { ApiError } from "../../lib/kube/ApiError.ts";
-import type { Lease } from "../../lib/kube/election/Lease.ts";
-import { HttpKubeApi } from "../../lib/kube/http/HttpKubeApi.ts";
-import type { KubeApi } from "../../lib/kube/KubeApi.ts";
-import type { KubeConnection } from "../../lib/kube/KubeConnection.ts";
-import type { ConfigMap, KubeObject } from "../../lib/kube/KubeObject.ts";
-import { systemClock } from "../../lib/runtime/Clock.ts";
-import { InstalledChart } from "../charts/InstalledChart.ts";
-import type { ControlPlane } from "../control-plane/useControlPlane.ts";
-import { RunningProvisioner } from "../webhook/provision/RunningProvisioner.ts";
-import { eventuallySays, outcome } from "./outcome.ts";
-import { patientCall } from "../lab/neverAborted.ts";
+import { labels } from "../../../lib/contract/names.ts";
+import { ApiError } from "../../../lib/kube/ApiError.ts";
+import type { Lease } from "../../../lib/kube/election/Lease.ts";
+import { HttpKubeApi } from "../../../lib/kube/http/HttpKubeApi.ts";
+import type { KubeApi } from "../../../lib/kube/KubeApi.ts";
+import type { KubeConnection } from "../../../lib/kube/KubeConnection.ts";
+import type { ConfigMap, KubeObject } from "../../../lib/kube/KubeObject.ts";
+import { systemClock } from "../../../lib/runtime/Clock.ts";
+import { InstalledChart } from "./InstalledChart.ts";
+import type { ControlPlane } from "../../control-plane/useControlPlane.ts";
+import { RunningProvisioner } from "./RunningProvisioner.ts";
+import { eventuallySays, outcome } from "../outcome.ts";
+import { patientCall } from "../neverAborted.ts";
 
 /** An API client, and the Lease holder identity that the fence knows it by. */
 export interface Caller {

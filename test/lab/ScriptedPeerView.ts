@@ -1,7 +1,7 @@
-import type { PeerView, PeerViewReader } from "../../../agent/PeerView.ts";
-import type { Peer } from "../../../lib/contract/Peer.ts";
-import type { Clock } from "../../../lib/runtime/Clock.ts";
-import { makeDocument } from "./makeDocument.ts";
+import type { PeerView, PeerViewReader } from "../../agent/PeerView.ts";
+import type { Peer } from "../../lib/contract/Peer.ts";
+import type { Clock } from "../../lib/runtime/Clock.ts";
+import { makeDocument } from "./fixtures/makeDocument.ts";
 
 /** A view that the test sets. It is absent at first, then continuously proven until `cutOff`. */
 export class ScriptedPeerView implements PeerViewReader {

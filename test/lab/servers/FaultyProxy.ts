@@ -7,8 +7,8 @@ import {
 } from "node:http2";
 import { Agent, request as startRequest } from "node:https";
 import type { AddressInfo, Socket } from "node:net";
-import { systemClock } from "../../../../lib/runtime/Clock.ts";
-import { issueAuthority, issueLeaf } from "../../../../webhook/tls/CertificateAuthority.ts";
+import { systemClock } from "../../../lib/runtime/Clock.ts";
+import { issueAuthority, issueLeaf } from "../../../webhook/tls/CertificateAuthority.ts";
 
 export interface ProxiedRequest {
   readonly method: string;
