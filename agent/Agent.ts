@@ -177,7 +177,7 @@ export class Agent {
       ...this.#options,
       configMap: { namespace: settings.peersNamespace, name: settings.peersConfigMap },
       holder: this.#identity(),
-      picture: this.#discovery,
+      view: this.#discovery,
       passphrase: () => this.#applier.passphrase(),
       metrics: metrics.publish,
       events,

@@ -2,16 +2,16 @@ import { isNamed } from "../../lib/contract/Peer.ts";
 import { agentVariables } from "../../lib/contract/settings/agentVariables.ts";
 import type { SourceName } from "../../lib/contract/status/AgentStatus.ts";
 import type { ApiError } from "../../lib/kube/ApiError.ts";
-import type { KubeObject } from "../../lib/kube/KubeObject.ts";
 import type { Clock } from "../../lib/runtime/Clock.ts";
 import type { AgentSettings } from "../agentSettings.ts";
 import { type CountedNamespaces, explainExclusion } from "./plan/CountedNamespaces.ts";
 import type { Observation } from "./plan/planPeers.ts";
 import { isValidator } from "./plan/planStellarNode.ts";
 import { isExternal } from "./plan/resolveAdvertisedAddress.ts";
-import { compareWritten, type ObservedSlice, readEndpointSlice } from "./read/readEndpointSlice.ts";
-import { type LoadBalancer, readLoadBalancer } from "./read/readLoadBalancer.ts";
-import { type ObservedNode, readStellarNode } from "./read/readStellarNode.ts";
+import { balancersIn, latest, nodesIn, slicesIn } from "./read/readCaches.ts";
+import type { ObservedSlice } from "./read/readEndpointSlice.ts";
+import type { LoadBalancer } from "./read/readLoadBalancer.ts";
+import type { ObservedNode } from "./read/readStellarNode.ts";
 import type { Cache, ReflectorSet } from "../../lib/kube/reflector/ReflectorSet.ts";
 import { type ChartPeers, StaticPeerSource } from "./StaticPeerSource.ts";
 import * as watches from "./watches.ts";
@@ -30,67 +30,42 @@ export type SourceSettings = Pick<
   | "loopbackPeers"
 >;
 
-/** The input of a picture, and where its static peers come from. */
-interface SourceObservation extends Observation {
+/** The input of planPeers, and where it comes from. */
+export interface SourceObservation extends Observation {
   readonly chart: ChartPeers;
+  /** The caches that determine the age of this observation. */
+  readonly caches: readonly Cache[];
 }
 
 /** Milliseconds of 404s after which StellarNodes count as gone. A replaced CRD or a starting API server causes some. */
 const goneAfter = 60_000;
 
-/** Milliseconds of 403s after which an agent does without a kind. A starting API server may refuse anything. */
+/** Milliseconds of 403s after which an agent continues without a kind. A starting API server may refuse anything. */
 const forbiddenAfter = 30_000;
-
-/** Makes a function that reads the objects of a cache, each version once. */
-function reader<T>(read: (object: KubeObject) => T | undefined): (cache: Cache) => T[] {
-  const known = new WeakMap<KubeObject, T | undefined>();
-  return ({ reflector }) => {
-    const all: T[] = [];
-    for (const object of reflector.items().values()) {
-      if (!known.has(object)) known.set(object, read(object));
-      const value = known.get(object);
-      if (value !== undefined) all.push(value);
-    }
-    return all;
-  };
-}
-
-const [nodesIn, slicesIn, balancersIn] = [
-  reader(readStellarNode),
-  reader(readEndpointSlice),
-  reader(readLoadBalancer),
-];
 
 function isSynced({ reflector }: Cache): boolean {
   return reflector.synced();
 }
 
-/** The latest version of each slice: two watches may deliver the same one. */
-function latest(lists: readonly (readonly ObservedSlice[])[]): readonly ObservedSlice[] {
-  const filled = lists.filter(({ length }) => length > 0);
-  if (filled.length < 2) return filled[0] ?? [];
-  const versions = Map.groupBy(filled.flat(), ({ name, namespace }) => `${namespace}/${name}`);
-  return [...versions.values()].map((all) => all.reduce((a, b) => (compareWritten(a, b) < 0 ? b : a)));
-}
-
-/** Turns the caches of a ReflectorSet into the input of a picture. What they hold decides which others it needs. */
-export class Sources {
-  readonly #caches: ReflectorSet;
+/**
+ * Reads the caches of a ReflectorSet into the input of planPeers. The content of some caches decides which others are
+ * needed; watches.ts lists them all. It runs no loop and makes no requests.
+ */
+export class ClusterObserver {
+  readonly #reflectors: Pick<ReflectorSet, "get">;
   readonly #clock: Clock;
   readonly #settings: SourceSettings;
   readonly #static: StaticPeerSource;
-  /** The caches whose age is the last observation's. */
-  #basis: readonly Cache[] = [];
   /** When the slices last became readable, in monotonic milliseconds. */
   #readableSince = Infinity;
   readonly #forbidden = new WeakSet<Cache>();
-  /** The StellarNodes that neither labeled Services nor their own showed, when that was last known. */
+  /** The StellarNodes whose pods are behind neither a labeled Service nor their own, as of the last sync. */
   #unnamed: readonly ObservedNode[] = [];
   #nodesServed: boolean | undefined;
   #counted: CountedNamespaces | undefined;
 
-  constructor(caches: ReflectorSet, clock: Clock, settings: SourceSettings) {
-    this.#caches = caches;
+  constructor(reflectors: Pick<ReflectorSet, "get">, clock: Clock, settings: SourceSettings) {
+    this.#reflectors = reflectors;
     this.#clock = clock;
     this.#settings = settings;
     this.#static = new StaticPeerSource(
@@ -99,56 +74,11 @@ export class Sources {
     );
   }
 
-  /** Starts the watches that are needed and stops the others. Undefined until all have synced. */
+  /** Asks the set for each cache that is needed now. Undefined until all of them have synced. */
   observe(): SourceObservation | undefined {
-    const observation = this.#observe();
-    this.#caches.prune();
-    return observation;
-  }
-
-  /** `stellarnodes` while those count, alone or beside slices. Undefined until known. */
-  source(): SourceName | undefined {
-    const { discoverySource } = this.#settings;
-    if (this.#basis.length === 0) return undefined;
-    if (discoverySource !== "auto") return discoverySource;
-    return this.#nodesServed === true ? "stellarnodes" : "endpointslices";
-  }
-
-  /** Which namespaces count; undefined until known. */
-  counted(): CountedNamespaces | undefined {
-    return this.#counted;
-  }
-
-  /** Milliseconds since the caches of the last observation matched the API. */
-  age(): number {
-    return this.#basis.length === 0
-      ? Infinity
-      : Math.max(...this.#basis.map(({ reflector }) => reflector.age()));
-  }
-
-  /** Answers, not failures: no StellarNodes with `auto`, and no right to the static peers under an older chart. */
-  isExpected(kind: string, { status }: ApiError): boolean {
-    if (kind === "ConfigMap") return status === 403;
-    return kind === "StellarNode" && status === 404 && this.#settings.discoverySource === "auto";
-  }
-
-  /** Of each kind, why it can't be read; undefined if it can, or is not needed. */
-  failures(): ReadonlyMap<string, ApiError | undefined> {
-    const kinds = ["StellarNode", "EndpointSlice", "Service", "ConfigMap"];
-    const failures = new Map<string, ApiError | undefined>(kinds.map((kind) => [kind, undefined]));
-    for (const { reflector, watch } of this.#caches.caches()) {
-      const [{ kind }, error] = [watch.collection, reflector.failure()];
-      const isAnswer =
-        error && this.isExpected(kind, error) && !(kind === "StellarNode" && this.#nodesServed === true);
-      failures.set(kind, failures.get(kind) ?? (isAnswer ? undefined : error));
-    }
-    return failures;
-  }
-
-  #observe(): SourceObservation | undefined {
     const { discoverySource, loopbackPeers, peersNamespace, pod, staticPeers } = this.#settings;
     const nodeCache =
-      discoverySource === "endpointslices" ? undefined : this.#caches.get(watches.stellarNodes);
+      discoverySource === "endpointslices" ? undefined : this.#reflectors.get(watches.stellarNodes);
     const nodes = nodeCache ? this.#nodes(nodeCache) : [];
     const { all, isSelected } = this.#sliceCaches();
     const isReadable = all.every((cache) => isSynced(cache) && cache.errorStreak === undefined);
@@ -169,7 +99,7 @@ export class Sources {
     );
     if (!loadBalancers || !further.every(isSynced)) return undefined;
     const current = further.filter(({ watch }) => watch.longLived !== true);
-    this.#basis = [...all, ...current, ...(nodeCache && this.#nodesServed === true ? [nodeCache] : [])];
+    const caches = [...all, ...current, ...(nodeCache && this.#nodesServed === true ? [nodeCache] : [])];
     return {
       nodes,
       slices: latest([known, ...further.map(slicesIn)]),
@@ -181,7 +111,39 @@ export class Sources {
       ownNamespace: pod.namespace,
       staticPeers: (chart.peers ?? staticPeers).filter((peer) => !isNamed(peer)),
       chart,
+      caches,
     };
+  }
+
+  /** `stellarnodes` while StellarNodes count, with or without slices. Valid after the first observation. */
+  source(): SourceName {
+    const { discoverySource } = this.#settings;
+    if (discoverySource !== "auto") return discoverySource;
+    return this.#nodesServed === true ? "stellarnodes" : "endpointslices";
+  }
+
+  /** Which namespaces count; undefined until known. */
+  counted(): CountedNamespaces | undefined {
+    return this.#counted;
+  }
+
+  /** True for errors that are answers: no StellarNodes with `auto`, and no right to the static peers of an older chart. */
+  isExpected(kind: string, { status }: ApiError): boolean {
+    if (kind === "ConfigMap") return status === 403;
+    return kind === "StellarNode" && status === 404 && this.#settings.discoverySource === "auto";
+  }
+
+  /** For each kind, why it can't be read; undefined if it can be read or is not needed. */
+  failures(caches: readonly Cache[]): ReadonlyMap<string, ApiError | undefined> {
+    const kinds = ["StellarNode", "EndpointSlice", "Service", "ConfigMap"];
+    const failures = new Map<string, ApiError | undefined>(kinds.map((kind) => [kind, undefined]));
+    for (const { reflector, watch } of caches) {
+      const [{ kind }, error] = [watch.collection, reflector.failure()];
+      const isAnswer =
+        error && this.isExpected(kind, error) && !(kind === "StellarNode" && this.#nodesServed === true);
+      failures.set(kind, failures.get(kind) ?? (isAnswer ? undefined : error));
+    }
+    return failures;
   }
 
   /** The watches of slices that always run, and which of their slices show validators without a StellarNode. */
@@ -189,12 +151,12 @@ export class Sources {
     const { discoverySelector, discoverySource } = this.#settings;
     const selector = watches.slicesWith(discoverySelector);
     if (discoverySource === "endpointslices")
-      return { all: [this.#caches.get(selector)], isSelected: () => true };
-    const all = [this.#caches.get(watches.labeledSlices)];
+      return { all: [this.#reflectors.get(selector)], isSelected: () => true };
+    const all = [this.#reflectors.get(watches.labeledSlices)];
     if (discoverySource === "stellarnodes") return { all, isSelected: () => false };
     if (discoverySelector === agentVariables.discoverySelector.fallback)
       return { all, isSelected: ({ nodeType, provisioned }) => provisioned || isValidator(nodeType) };
-    const custom = this.#caches.get(selector);
+    const custom = this.#reflectors.get(selector);
     const keys = custom.reflector.items();
     return {
       all: [...all, custom],
@@ -202,21 +164,21 @@ export class Sources {
     };
   }
 
-  /** The watches of slices without a label that may show these StellarNodes' pods. */
+  /** The watches of unlabeled slices that may list the pods of these StellarNodes. */
   #furtherSlices(nodes: readonly ObservedNode[], known: readonly ObservedSlice[]): readonly Cache[] {
     const unshown = watches.findUnshown(nodes, known);
     const named = watches
       .slicesNamedAfter(nodes, unshown.length === 0)
-      .map((watch) => this.#caches.get(watch));
+      .map((watch) => this.#reflectors.get(watch));
     const external = nodes.filter(({ advertise, suspended }) => isExternal(advertise) && !suspended);
     if (named.every(isSynced)) this.#unnamed = watches.findUnshown(unshown, named.flatMap(slicesIn));
     return [
       ...named,
-      ...watches.slicesBeside([...external, ...this.#unnamed]).map((watch) => this.#caches.get(watch)),
+      ...watches.slicesBeside([...external, ...this.#unnamed]).map((watch) => this.#reflectors.get(watch)),
     ];
   }
 
-  /** Undefined until known: one may be suspended. Errors other than 404 never change the answer. */
+  /** Undefined until synced, because a StellarNode may suspend a validator. Only 404s change the result. */
   #nodes(cache: Cache): readonly ObservedNode[] | undefined {
     const { reflector, errorStreak } = cache;
     const isMissing = errorStreak?.status === 404 && this.#settings.discoverySource === "auto";
@@ -230,7 +192,7 @@ export class Sources {
 
   #countNamespaces(): CountedNamespaces | undefined {
     if (this.#settings.discoveryNamespaces === "all") return { which: "all" };
-    const cache = this.#caches.get(watches.enabledNamespaces);
+    const cache = this.#reflectors.get(watches.enabledNamespaces);
     if (this.#isForbidden(cache)) return { which: "own", name: this.#settings.pod.namespace };
     const names = [...cache.reflector.items().values()].map(({ metadata }) => metadata.name ?? "");
     return isSynced(cache) ? { which: "enabled", names: new Set(names) } : undefined;
@@ -238,11 +200,11 @@ export class Sources {
 
   /**
    * Undefined until the first answer, so that a restarted leader does not publish its outdated variable. A failure
-   * does not hold up the picture.
+   * does not hold up the view.
    */
   #chartPeers(): ChartPeers | undefined {
     const { peersConfigMap, peersNamespace } = this.#settings;
-    const cache = this.#caches.get(watches.staticPeersBeside(peersNamespace, peersConfigMap));
+    const cache = this.#reflectors.get(watches.staticPeersBeside(peersNamespace, peersConfigMap));
     if (!isSynced(cache) && !cache.reflector.failure()) return undefined;
     const [object] = this.#isForbidden(cache) ? [] : cache.reflector.items().values();
     return this.#static.read(object);
@@ -250,12 +212,12 @@ export class Sources {
 
   /** Undefined until known. */
   #loadBalancers(owners: readonly { readonly namespace: string }[]): readonly LoadBalancer[] | undefined {
-    const caches = watches.servicesBeside(owners).map((watch) => this.#caches.get(watch));
+    const caches = watches.servicesBeside(owners).map((watch) => this.#reflectors.get(watch));
     const allowed = caches.filter((cache) => !this.#isForbidden(cache));
     return allowed.every(isSynced) ? allowed.flatMap(balancersIn) : undefined;
   }
 
-  /** True from steady 403s, while slices could be read, until a request succeeds. */
+  /** True after 30 s of 403s during which slices could be read, and until a request succeeds. */
   #isForbidden(cache: Cache): boolean {
     const { errorStreak } = cache;
     if (!errorStreak) this.#forbidden.delete(cache);

@@ -2,6 +2,7 @@ import type { DiscoveryStatus, NamespacesStatus, SourceName } from "../../lib/co
 import { hashPeers, renderPeersJson } from "../../lib/contract/renderPeers.ts";
 import type { ApiError } from "../../lib/kube/ApiError.ts";
 import type { Collection, KubeApi } from "../../lib/kube/KubeApi.ts";
+import { type Cache, ReflectorSet } from "../../lib/kube/reflector/ReflectorSet.ts";
 import type { Clock } from "../../lib/runtime/Clock.ts";
 import type { Heartbeat } from "../../lib/runtime/Heartbeat.ts";
 import type { Log } from "../../lib/runtime/Log.ts";
@@ -13,8 +14,7 @@ import { DiscoveryLog } from "./DiscoveryLog.ts";
 import type { DiscoveryMetrics } from "./DiscoveryMetrics.ts";
 import { countBy, explainNobody, sampleOmissions } from "./plan/omissions.ts";
 import { planPeers } from "./plan/planPeers.ts";
-import { ReflectorSet } from "../../lib/kube/reflector/ReflectorSet.ts";
-import { Sources, type SourceSettings } from "./ClusterObserver.ts";
+import { ClusterObserver, type SourceObservation, type SourceSettings } from "./ClusterObserver.ts";
 
 interface DiscoveryOptions {
   readonly api: KubeApi;
@@ -22,80 +22,83 @@ interface DiscoveryOptions {
   readonly random: Random;
   readonly log: Log;
   readonly settings: SourceSettings;
-  /** Called when the picture changes, including the first one, and at the first failed request. */
+  /** Called when the view changes, including the first one, and at the first failed request. */
   readonly onChange: () => void;
   readonly metrics: DiscoveryMetrics;
   readonly heartbeat?: Heartbeat;
 }
 
-/** Milliseconds between two checks without events, at most the poll interval. */
-const look = 10_000;
+/** Milliseconds between two syncs without events, unless the poll interval is shorter. */
+const resyncPeriod = 10_000;
 
 /** In milliseconds. Shorter watches cost more than they are worth. */
 const shortestWatch = 5_000;
 
 /** Milliseconds to collect changes, so that a rollout causes few updates. */
-const collect = 50;
+const debounce = 50;
 
-/** Part of the time that planning may take, however many slices change in a large cluster. */
+/** The largest fraction of time that planning may take, even if slices change constantly in a large cluster. */
 const share = 0.1;
 
-/** Maximum milliseconds between two plans for that reason. */
-const longestRest = 1_000;
+/** Maximum milliseconds by which that limit delays a sync. */
+const longestDelay = 1_000;
 
 /** Maximum number of omissions, and of namespaces, in the status. */
 const shown = 100;
 
 /**
- * Keeps the agent's own picture of the validators up to date. While the API works, the picture is at most
+ * Keeps the agent's own view of the validators up to date. While the API works, the view is at most
  * `pollInterval` old. While the API fails, it stays unchanged and `age()` grows. A peer is removed only if the API
  * shows that it is gone.
  */
 export class Discovery implements PeerViewReader {
   readonly #options: DiscoveryOptions;
   readonly #log: DiscoveryLog;
-  readonly #caches: ReflectorSet;
-  readonly #sources: Sources;
+  readonly #reflectors: ReflectorSet;
+  readonly #observer: ClusterObserver;
   readonly #notifier = new Notifier();
-  #picture: PeerView | undefined;
+  #view: PeerView | undefined;
+  /** The caches that determine the age of the view. */
+  #inputs: readonly Cache[] = [];
   #hash: string | undefined;
   /** When the peers last changed, in monotonic milliseconds. */
   #changedAt: number | undefined;
-  /** When the picture last matched the API, in monotonic milliseconds; set only while it lags behind the sources. */
-  #provenAt: number | undefined;
+  /** When the view last matched the API, in monotonic milliseconds; set only while it lags behind the caches. */
+  #confirmedAt: number | undefined;
   #source: SourceName | undefined;
-  /** The inputs of the picture may have changed. */
-  #news = true;
+  /** True if a cache may have changed since the view was built. */
+  #dirty = true;
   #hasFailed = false;
 
   constructor(options: DiscoveryOptions) {
     this.#options = options;
     const { api, clock, random, settings } = options;
     this.#log = new DiscoveryLog(options.log);
-    this.#caches = new ReflectorSet({
+    this.#reflectors = new ReflectorSet({
       api,
       clock,
       random,
       maxAge: Math.max(shortestWatch, settings.pollInterval),
-      onChange: (before) => {
-        this.#news = true;
-        if (before !== undefined) this.#outrun(before);
+      onChange: (previousAge) => {
+        this.#dirty = true;
+        if (previousAge !== undefined) this.#markBehind(previousAge);
         this.#notifier.notify();
       },
       onFailure: (collection, error) => this.#failed(collection, error),
       onRecovery: ({ kind }) => this.#log.recovered(kind),
     });
-    this.#sources = new Sources(this.#caches, clock, settings);
+    this.#observer = new ClusterObserver(this.#reflectors, clock, settings);
   }
 
   current(): PeerView | undefined {
-    return this.#picture;
+    return this.#view;
   }
 
   age(): number {
-    if (this.#picture === undefined) return Infinity;
+    if (this.#view === undefined) return Infinity;
     const now = this.#options.clock.monotonic();
-    return Math.max(this.#sources.age(), now - (this.#provenAt ?? now));
+    const ages = this.#inputs.map(({ reflector }) => reflector.age());
+    return Math.max(...ages, now - (this.#confirmedAt ?? now));
   }
 
   unchangedFor(): number {
@@ -112,9 +115,9 @@ export class Discovery implements PeerViewReader {
   }
 
   status(): DiscoveryStatus {
-    const picture = this.#picture ?? { peers: [], omissions: [] };
-    const { peers, omissions } = picture;
-    const failures = [...this.#sources.failures()].flatMap(([kind, error]) =>
+    const view = this.#view ?? { peers: [], omissions: [] };
+    const { peers, omissions } = view;
+    const failures = [...this.#observer.failures(this.#reflectors.caches())].flatMap(([kind, error]) =>
       error ? [[kind, error.message]] : [],
     );
     const age = this.age();
@@ -128,7 +131,7 @@ export class Discovery implements PeerViewReader {
       namespaces: this.#namespacesStatus(),
       omissions: sampleOmissions(omissions, shown),
       omissionCount: omissions.length,
-      nobody: explainNobody(picture) ?? null,
+      nobody: explainNobody(view) ?? null,
       failures: Object.fromEntries(failures) as Record<string, string>,
     };
   }
@@ -136,8 +139,8 @@ export class Discovery implements PeerViewReader {
   /** Runs until the signal aborts, then rejects with its reason. */
   async run(signal: AbortSignal): Promise<void> {
     const tasks = {
-      watches: (inner: AbortSignal) => this.#caches.run(inner),
-      picture: (inner: AbortSignal) => this.#loop(inner),
+      watches: (inner: AbortSignal) => this.#reflectors.run(inner),
+      view: (inner: AbortSignal) => this.#loop(inner),
     };
     await runTasks(tasks, signal);
     signal.throwIfAborted();
@@ -145,76 +148,87 @@ export class Discovery implements PeerViewReader {
 
   async #loop(signal: AbortSignal): Promise<void> {
     const { clock, heartbeat, settings } = this.#options;
-    const pause = Math.min(look, settings.pollInterval);
+    const pause = Math.min(resyncPeriod, settings.pollInterval);
     for (;;) {
-      if (this.#caches.alive()) heartbeat?.beat();
+      if (this.#reflectors.alive()) heartbeat?.beat();
       const began = clock.monotonic();
-      this.#look();
-      const rested = began + Math.min(longestRest, (clock.monotonic() - began) / share);
+      this.#sync();
+      const notBefore = began + Math.min(longestDelay, (clock.monotonic() - began) / share);
       await this.#notifier.wait(clock, pause, signal);
-      await clock.sleep(Math.max(collect, rested - clock.monotonic()), signal);
+      await clock.sleep(Math.max(debounce, notBefore - clock.monotonic()), signal);
     }
   }
 
-  /** The sources have newer content than the picture. */
-  #outrun(before: number): void {
-    const provenAt = this.#options.clock.monotonic() - before;
-    if (Number.isFinite(provenAt)) this.#provenAt = Math.min(this.#provenAt ?? provenAt, provenAt);
+  /** Records that a cache is newer than the view. `previousAge` is the age of its content before the change. */
+  #markBehind(previousAge: number): void {
+    const confirmedAt = this.#options.clock.monotonic() - previousAge;
+    if (Number.isFinite(confirmedAt))
+      this.#confirmedAt = Math.min(this.#confirmedAt ?? confirmedAt, confirmedAt);
   }
 
   #namespacesStatus(): NamespacesStatus | null {
-    const counted = this.#sources.counted();
+    const counted = this.#observer.counted();
     if (counted === undefined) return null;
     const names = counted.which === "enabled" ? [...counted.names].sort() : [];
     const all = counted.which === "own" ? [counted.name] : names;
     return { counted: counted.which, names: all.slice(0, shown), count: all.length };
   }
 
-  #look(): void {
-    const observation = this.#news ? this.#sources.observe() : undefined;
+  /** Builds a new view if a cache changed, and reports the state of the watches. */
+  #sync(): void {
+    const { metrics } = this.#options;
+    const observation = this.#dirty ? this.#observe() : undefined;
+    if (observation) this.#inputs = observation.caches;
     this.#noteSource();
-    for (const [kind, error] of this.#sources.failures())
-      this.#options.metrics.failing(kind, error !== undefined);
+    for (const [kind, error] of this.#observer.failures(this.#reflectors.caches()))
+      metrics.failing(kind, error !== undefined);
     if (observation) {
-      this.#news = false;
+      this.#dirty = false;
       this.#log.counted(observation.counted);
       this.#log.staticPeers(observation.chart);
       const { peers: staticPeers } = observation.chart;
-      this.#take({ ...planPeers(observation), ...(staticPeers && { staticPeers }) });
+      this.#setView({ ...planPeers(observation), ...(staticPeers && { staticPeers }) });
     }
-    this.#options.metrics.aged(this.age());
+    metrics.aged(this.age());
   }
 
-  #take(picture: PeerView): void {
+  /** Reads the caches, and stops the watches that are no longer needed. */
+  #observe(): SourceObservation | undefined {
+    const observation = this.#observer.observe();
+    this.#reflectors.prune();
+    return observation;
+  }
+
+  #setView(view: PeerView): void {
     const { metrics, onChange } = this.#options;
-    const before = this.#picture;
-    const hash = hashPeers(renderPeersJson(picture.peers));
-    this.#picture = picture;
-    this.#provenAt = undefined;
+    const before = this.#view;
+    const hash = hashPeers(renderPeersJson(view.peers));
+    this.#view = view;
+    this.#confirmedAt = undefined;
     metrics.viewUpdated(
-      countBy(picture.peers, (peer) => peer.network),
-      countBy(picture.omissions, (omission) => omission.reason),
+      countBy(view.peers, (peer) => peer.network),
+      countBy(view.omissions, (omission) => omission.reason),
     );
-    this.#log.omissions(before?.omissions ?? [], picture.omissions);
+    this.#log.omissions(before?.omissions ?? [], view.omissions);
     if (hash !== this.#hash) {
       this.#hash = hash;
       this.#changedAt = this.#options.clock.monotonic();
       metrics.changed();
-      this.#log.peers(before?.peers, picture.peers);
-    } else if (before && isSamePeerView(before, picture)) return;
+      this.#log.peers(before?.peers, view.peers);
+    } else if (before && isSamePeerView(before, view)) return;
     onChange();
   }
 
   #noteSource(): void {
-    const source = this.#sources.source();
-    if (source === undefined || source === this.#source) return;
+    const source = this.#observer.source();
+    if (this.#inputs.length === 0 || source === this.#source) return;
     this.#source = source;
     this.#options.metrics.sourceChanged(source);
     this.#log.source(source, this.#options.settings.discoverySource === "auto");
   }
 
   #failed({ kind }: Collection, error: ApiError): void {
-    const expected = this.#sources.isExpected(kind, error);
+    const expected = this.#observer.isExpected(kind, error);
     this.#log.failed(kind, error, expected);
     if (expected || this.#hasFailed) return;
     this.#hasFailed = true;

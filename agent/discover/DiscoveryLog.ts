@@ -1,6 +1,7 @@
 import type { Omission, SourceName } from "../../lib/contract/status/AgentStatus.ts";
 import type { Peer } from "../../lib/contract/Peer.ts";
 import type { ApiError } from "../../lib/kube/ApiError.ts";
+import { ChangeFilter } from "../../lib/runtime/ChangeFilter.ts";
 import type { Log } from "../../lib/runtime/Log.ts";
 import type { CountedNamespaces } from "./plan/CountedNamespaces.ts";
 import type { ChartPeers } from "./StaticPeerSource.ts";
@@ -38,14 +39,14 @@ function describeChange(before: readonly Peer[], after: readonly Peer[]): PeerCh
 /** Writes discovery's log lines. */
 export class DiscoveryLog {
   readonly #log: Log;
-  #confined = false;
-  #chart: ChartPeers = { peers: undefined };
+  readonly #reported = new ChangeFilter();
+  #chartPeers: ChartPeers["peers"];
 
   constructor(log: Log) {
     this.#log = log;
   }
 
-  /** With `auto`, slices always count, and `used` only tells whether StellarNodes do, too. */
+  /** With `auto`, slices always count, and `used` only says whether StellarNodes also count. */
   source(used: SourceName, isAuto: boolean): void {
     const isUnion = isAuto && used === "stellarnodes";
     const reason = isAuto ? `StellarNodes are ${isUnion ? "served" : "not served"}` : "configured";
@@ -55,7 +56,7 @@ export class DiscoveryLog {
     );
   }
 
-  /** `before` is undefined for the first picture. */
+  /** `before` is undefined for the first view. */
   peers(before: readonly Peer[] | undefined, after: readonly Peer[]): void {
     const count = after.length;
     if (!before) {
@@ -81,25 +82,22 @@ export class DiscoveryLog {
 
   /** Warns once if only the agent's own namespace counts. */
   counted(counted: CountedNamespaces): void {
-    const confined = counted.which === "own";
-    if (confined && !this.#confined)
+    if (this.#reported.changed("namespaces", counted.which) && counted.which === "own")
       this.#log.warn(
         { event: "discovery.failed", kind: "Namespace" },
         `can't read namespaces; until then, only validators in this agent's own namespace, ${counted.name}, count`,
       );
-    this.#confined = confined;
   }
 
-  /** Logs when the chart's static peers arrive, change, become invalid or go. */
-  staticPeers(chart: ChartPeers): void {
-    const [before, { peers, problem }] = [this.#chart, chart];
-    this.#chart = chart;
-    if (problem !== undefined && problem !== before.problem)
+  /** Logs when the chart's static peers arrive, change, become invalid or are removed. */
+  staticPeers({ peers, problem }: ChartPeers): void {
+    if (this.#reported.changed("static peers", problem ?? false) && problem !== undefined)
       this.#log.warn(
         { event: "discovery.failed", kind: "ConfigMap" },
         `${problem}; keeping the last static peers until agent.discovery.staticPeers is applied again`,
       );
-    if (peers === before.peers) return;
+    if (peers === this.#chartPeers) return;
+    this.#chartPeers = peers;
     this.#log.info(
       { event: "discovery.static", source: peers ? "configmap" : "variable" },
       peers

@@ -19,7 +19,7 @@ export class StaticPeerSource {
   #object: ConfigMap | undefined;
   #current = none;
 
-  /** `own` are kept beside the chart's: those of a variable that a person may have written. */
+  /** `own` are the peers of a variable that a user may have set. They are kept in addition to the chart's. */
   constructor(loopbackPeers: boolean, own: readonly AnyPeer[]) {
     this.#own = own;
     this.#kind = staticPeers(loopbackPeers);

@@ -29,15 +29,15 @@ export const enabledNamespaces: Watch = {
   longLived: true,
 };
 
-/** The chart's static peers. Agents may only read them, unlike the list beside them. */
+/** The chart's static peers. Agents can read this ConfigMap, but unlike the list, they can't write it. */
 export function staticPeersBeside(namespace: string, list: string): Watch {
   const name = staticPeersName(list);
   return { collection: { apiVersion: "v1", kind: "ConfigMap", namespace, name }, longLived: true };
 }
 
 /**
- * Those of the provisioner's Services, of its mirrors of linked clusters, and of Services labeled as a validator's in any
- * letter case, also in other clusters: all types but the operator's other two.
+ * The slices of the provisioner's Services, of its mirrors of linked clusters, and of validators' Services in any
+ * cluster. A selector can't ignore letter case, so this one excludes the operator's two other node types instead.
  */
 export const labeledSlices = slicesWith(`${labels.nodeType},${labels.nodeType} notin (Horizon,SorobanRpc)`);
 
@@ -51,7 +51,7 @@ function beside(
   );
 }
 
-/** The Services beside these owners, which advertise a load balancer. */
+/** The Services in the namespaces of these owners, each of which advertises a load balancer. */
 export function servicesBeside(owners: readonly { readonly namespace: string }[]): readonly Watch[] {
   const collections = beside({ apiVersion: "v1", kind: "Service" }, owners);
   return collections.map((collection) => ({ collection, longLived: true }));
@@ -63,12 +63,12 @@ const unlabeled = `${labels.nodeType} notin (Validator,${provisionedNodeType})`;
 /** Characters of names in one selector: proxies commonly refuse a URL above 8 KiB. */
 const longestSelector = 5_000;
 
-/** Only such a name can be a Service's. Any other would make the selector invalid. */
+/** A valid name of a Service. Any other name would make the selector invalid. */
 const serviceName = /^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/;
 
 /**
  * The slices of Services that have the name of one of these StellarNodes. Such a Service needs no label. The watches are
- * `longLived` if others show all these nodes' pods.
+ * `longLived` if other watches already deliver the pods of all these nodes.
  */
 export function slicesNamedAfter(nodes: readonly ObservedNode[], longLived: boolean): readonly Watch[] {
   const names = [...new Set(nodes.map(({ name }) => name))].filter((name) => serviceName.test(name));
@@ -82,7 +82,7 @@ export function slicesNamedAfter(nodes: readonly ObservedNode[], longLived: bool
   }));
 }
 
-/** The StellarNodes whose pods these slices don't show, and won't: the provisioner has no Service in their namespace. */
+/** The StellarNodes whose pods are missing from these slices, in namespaces without a Service of the provisioner. */
 export function findUnshown(
   nodes: readonly ObservedNode[],
   known: readonly ObservedSlice[],

@@ -13,7 +13,7 @@ import type { StoredDocument } from "./readStoredDocument.ts";
 /** The names that networkOf gives private networks. */
 const hashedName = /^custom-[0-9a-f]{16}$/;
 
-/** A name holds for one validator at one address. */
+/** A name applies to one validator at one address. */
 function keyOf({ cluster = "", name, namespace, peerString }: Peer): string {
   return `${cluster}/${namespace}/${name} ${peerString}`;
 }
@@ -49,14 +49,14 @@ export class NetworkNames {
     this.#probes = probes;
   }
 
-  /** The picture's peers with the names that are known. `own`: the passphrase of this agent's Core. */
+  /** The view's peers with the names that are known. `own`: the passphrase of this agent's Core. */
   name({ peers, podAddresses }: PeerView, stored: StoredDocument, own: string | undefined): readonly Peer[] {
     const unknown = new Map(peers.filter(hasUnknownNetwork).map((peer) => [peer, keyOf(peer)]));
     const passphrases = [...new Set([...(own === undefined ? [] : [own]), ...knownPassphrases.values()])];
     const tried = passphrases.map(networkOf);
     const isAnyNew = [...unknown.values()].some((key) => !this.#names.has(key));
     const before = isAnyNew ? new Map([...storedNames(stored), ...this.#names]) : this.#names;
-    // An answer holds only for the passphrases that were tried.
+    // An answer is valid only for the passphrases that were tried.
     const questionOf = (key: string): string => `${key} ${tried[0]}`;
     this.#probes.want(
       new Map(

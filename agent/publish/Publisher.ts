@@ -8,11 +8,11 @@ import type { PublisherOptions, TermMemory } from "./PublisherOptions.ts";
 import { PublishingTerm } from "./PublishingTerm.ts";
 
 /**
- * The leader's work: keeps the ConfigMap equal to this agent's own picture.
+ * The leader's work: keeps the ConfigMap equal to this agent's own view.
  *
  * After a quiet period, a change is written within 0.1 s, which collects the events of one change. Further changes
  * are collected and written at most once a second, a full list every two seconds. Failures are retried until the write
- * succeeds or the term ends. An outdated picture is never published; the stored list then stays as it is.
+ * succeeds or the term ends. An outdated view is never published; the stored list then stays as it is.
  */
 export class Publisher {
   readonly #options: PublisherOptions;
@@ -31,7 +31,7 @@ export class Publisher {
 
   /**
    * Publishes until the signal aborts, then resolves. Rejects with a StepDownError if the server has refused the list
-   * for a minute, or this agent has seen too little for two: the caller should then step down for the time given in the
+   * for a minute, or this agent has been unable to read for two: the caller should then step down for the time given in the
    * error.
    */
   async lead(term: ElectionTerm, signal: AbortSignal): Promise<void> {
@@ -53,7 +53,7 @@ export class Publisher {
     }
   }
 
-  /** The picture may have changed. */
+  /** The view may have changed. */
   notify(): void {
     this.#changed.notify();
   }

@@ -1,6 +1,7 @@
 import { formatRevision } from "../../lib/contract/revision.ts";
 import type { WithholdReason } from "../../lib/contract/status/statusCodes.ts";
 import type { ApiError } from "../../lib/kube/ApiError.ts";
+import { ChangeFilter } from "../../lib/runtime/ChangeFilter.ts";
 import type { Log } from "../../lib/runtime/Log.ts";
 import type { PodEvent, PodEvents } from "../PodEvents.ts";
 import type { PublicationPlan } from "./planPublication.ts";
@@ -12,10 +13,7 @@ export class PublisherLog {
   readonly #log: Log;
   readonly #configMap: string;
   readonly #events: Pick<PodEvents, "record"> | undefined;
-  #withheld: WithholdReason | undefined;
-  #failing = false;
-  #otherWriter: string | undefined;
-  #refusedWith: string | undefined;
+  readonly #reported = new ChangeFilter();
 
   /** `configMap` is NAMESPACE/NAME. */
   constructor(log: Log, configMap: string, events?: Pick<PodEvents, "record">) {
@@ -26,7 +24,7 @@ export class PublisherLog {
 
   written(plan: Write): void {
     this.current();
-    this.#refusedWith = undefined;
+    this.#reported.forget("refused");
     const { count, hash } = plan;
     const revision = formatRevision(plan.revision);
     const fields = {
@@ -41,14 +39,13 @@ export class PublisherLog {
 
   /** The stored document is current, so all problems are over. */
   current(): void {
-    this.#withheld = undefined;
-    this.#failing = false;
+    this.#reported.forget("withheld");
+    this.#reported.forget("failed");
   }
 
   /** Returns true if the reason is new. */
   withheld(reason: WithholdReason, detail: string): boolean {
-    if (reason === this.#withheld) return false;
-    this.#withheld = reason;
+    if (!this.#reported.changed("withheld", reason)) return false;
     const fields = { event: "peers.withheld", configMap: this.#configMap, reason } as const;
     const sentence = `nothing is published: ${detail}`;
     if (reason === "no-picture") this.#log.info(fields, sentence);
@@ -59,9 +56,8 @@ export class PublisherLog {
   failed(err: unknown): void {
     const fields = { event: "peers.failed", configMap: this.#configMap, err } as const;
     const sentence = `can't read or write ConfigMap ${this.#configMap}; retrying`;
-    if (this.#failing) this.#log.debug(fields, sentence);
-    else this.#log.warn(fields, sentence);
-    this.#failing = true;
+    if (this.#reported.changed("failed")) this.#log.warn(fields, sentence);
+    else this.#log.debug(fields, sentence);
   }
 
   conflict(): void {
@@ -72,16 +68,15 @@ export class PublisherLog {
   restoring(writer: string): void {
     const fields = { event: "peers.conflict", configMap: this.#configMap, writer } as const;
     const sentence = `${writer} changed ConfigMap ${this.#configMap}; the agents restore their list at most every 30 s. Stop the other writer`;
-    if (writer === this.#otherWriter) this.#log.debug(fields, sentence);
-    else this.#log.warn(fields, sentence);
-    if (writer !== this.#otherWriter) this.#warn({ reason: "OtherWriter", note: sentence });
-    this.#otherWriter = writer;
+    if (this.#reported.changed("writer", writer)) {
+      this.#log.warn(fields, sentence);
+      this.#warn({ reason: "OtherWriter", note: sentence });
+    } else this.#log.debug(fields, sentence);
   }
 
   /** Logs each distinct message of the server once. */
   refused(error: ApiError): void {
-    if (error.message === this.#refusedWith) return;
-    this.#refusedWith = error.message;
+    if (!this.#reported.changed("refused", error.message)) return;
     const { status, reason } = error;
     const fields = { event: "peers.refused", configMap: this.#configMap, status, reason } as const;
     const sentence = `the API server refuses the list in ConfigMap ${this.#configMap}; retrying with backoff: ${error.message}`;

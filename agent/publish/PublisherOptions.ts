@@ -1,6 +1,5 @@
 import type { KubeApi } from "../../lib/kube/KubeApi.ts";
 import type { Clock } from "../../lib/runtime/Clock.ts";
-import type { Heartbeat } from "../../lib/runtime/Heartbeat.ts";
 import type { Log } from "../../lib/runtime/Log.ts";
 import type { Random } from "../../lib/runtime/Random.ts";
 import type { PeerProbe } from "../core/PeerProbe.ts";
@@ -16,7 +15,7 @@ export interface PublisherOptions {
   readonly configMap: { readonly namespace: string; readonly name: string };
   /** This agent's holderIdentity, for the annotation. */
   readonly holder: string;
-  readonly picture: Pick<PeerViewReader, "current" | "age" | "unchangedFor">;
+  readonly view: Pick<PeerViewReader, "current" | "age" | "unchangedFor">;
   /** Asks validators of unknown networks. */
   readonly probe: PeerProbe;
   readonly settings: { readonly loopbackPeers: boolean };
@@ -24,8 +23,6 @@ export interface PublisherOptions {
   readonly passphrase: () => string | undefined;
   readonly metrics: PublishMetrics;
   readonly events?: Pick<PodEvents, "record">;
-  /** Beats at least every 30 s during a term. Don't check it between terms. */
-  readonly heartbeat?: Heartbeat;
 }
 
 /** What this agent remembers from term to term. */

@@ -9,7 +9,7 @@ import { NetworkProbes } from "../core/NetworkProbes.ts";
 import { freshFor } from "../PeerView.ts";
 import type { ConfigMapClient } from "./ConfigMapClient.ts";
 import { NetworkNames } from "./NetworkNames.ts";
-import { type PublicationPlan, type ShrinkLook, planPublication, spacingAfter } from "./planPublication.ts";
+import { type PublicationPlan, type ShrinkCheck, planPublication, spacingAfter } from "./planPublication.ts";
 import type { PublisherLog } from "./PublisherLog.ts";
 import type { PublisherStatusChange } from "./PublisherStatusChange.ts";
 import type { PublisherOptions, TermMemory } from "./PublisherOptions.ts";
@@ -36,8 +36,8 @@ type Write = Extract<PublicationPlan, { readonly action: "write" }>;
 /** Maximum milliseconds between two checks. */
 const idle = 30_000;
 
-/** Maximum milliseconds between two checks while the picture or the ConfigMap is missing. */
-const missingLook = 5000;
+/** Maximum milliseconds between two checks while the view or the ConfigMap is missing. */
+const missingRecheck = 5000;
 
 /** Milliseconds to collect the events of one change. */
 const settle = 100;
@@ -48,19 +48,19 @@ const retry = { initial: 500, maximum: 15_000 };
 const refusalDelays = [20, 40, 80, 160, 320];
 
 /** Milliseconds of refusals before another candidate may try. */
-const refusalPatience = 60_000;
+const refusalTimeout = 60_000;
 
-/** Milliseconds for which a refused leader stands aside. */
-const standAside = { initial: 60_000, maximum: 300_000 };
+/** Milliseconds for which a refused leader steps down. */
+const refusedStepDown = { initial: 60_000, maximum: 300_000 };
 
-/** Milliseconds for which a leader may see only a part, or no list, before another candidate may try. */
-const blindPatience = 120_000;
+/** Milliseconds for which a leader may be unable to read the list, or other namespaces, before it steps down. */
+const unreadableTimeout = 120_000;
 
-/** Milliseconds for which it then stands aside: enough for another one to take the Lease. */
-const blindAside = 10_000;
+/** Milliseconds for which it then steps down: enough for another candidate to take the Lease. */
+const unreadableStepDown = 10_000;
 
 /** True for errors that a retry does not fix: missing rights, a policy, a quota, an immutable object. */
-function isLasting({ status, transient }: ApiError): boolean {
+function isPermanent({ status, transient }: ApiError): boolean {
   return !transient && status !== 404 && status !== 409;
 }
 
@@ -72,12 +72,12 @@ export class PublishingTerm {
   readonly #names: NetworkNames;
   #lastHash: string | undefined;
   #restoredAt = -Infinity;
-  /** When the next write may follow. */
+  /** The earliest time of the next write, in monotonic milliseconds. */
   #nextWriteAt = -Infinity;
-  #shrink: ShrinkLook | undefined;
+  #shrink: ShrinkCheck | undefined;
   #failures = 0;
   #refusedSince: number | undefined;
-  #blindSince: number | undefined;
+  #unreadableSince: number | undefined;
 
   constructor(options: PublishingTermOptions) {
     const { api, clock, configMap, random } = options.publisher;
@@ -90,7 +90,7 @@ export class PublishingTerm {
       random,
       configMap,
       onChange: () => options.changed.notify(),
-      onFailure: (error) => this.#unreadable(error),
+      onFailure: (error) => this.#watchFailed(error),
     });
   }
 
@@ -113,66 +113,65 @@ export class PublishingTerm {
     const { changed, publisher } = this.#options;
     // The first event is the watch's initial state, so there is nothing to collect.
     for (let first = true; ; first = false) {
-      publisher.heartbeat?.beat();
-      const next = await this.#lookUntilDone(signal);
+      const next = await this.#syncWithRetries(signal);
       await changed.wait(publisher.clock, next, signal);
-      if (!first) await this.#gather(signal);
+      if (!first) await this.#debounce(signal);
     }
   }
 
-  async #gather(signal: AbortSignal): Promise<void> {
+  async #debounce(signal: AbortSignal): Promise<void> {
     const { clock } = this.#options.publisher;
     await clock.sleep(Math.max(settle, this.#nextWriteAt - clock.monotonic()), signal);
   }
 
-  async #lookUntilDone(signal: AbortSignal): Promise<number> {
+  async #syncWithRetries(signal: AbortSignal): Promise<number> {
     for (;;) {
       try {
-        const next = await this.#look(signal);
+        const next = await this.#sync(signal);
         this.#failures = 0;
         this.#refusedSince = undefined;
         return next;
       } catch (error) {
         signal.throwIfAborted();
         if (!(error instanceof ApiError)) throw error;
-        if (error.status === 409 || error.status === 404) return this.#outrun();
+        if (error.status === 409 || error.status === 404) return this.#conflicted();
         await this.#failed(error, signal);
       }
     }
   }
 
   /** Resolves with the maximum milliseconds until the next check. */
-  async #look(signal: AbortSignal): Promise<number> {
-    const { clock, passphrase, picture } = this.#options.publisher;
+  async #sync(signal: AbortSignal): Promise<number> {
+    const { clock, passphrase, view } = this.#options.publisher;
     const { epoch } = this.#options;
-    const current = picture.current();
-    const age = picture.age();
+    const current = view.current();
+    const age = view.age();
     if (!current || age >= freshFor)
-      return this.#withhold("no-picture", withholdReasons["no-picture"], missingLook);
+      return this.#withhold("no-picture", withholdReasons["no-picture"], missingRecheck);
     const known = this.#list.current();
     if (known.state === "unknown") {
-      this.#endureBlindness();
-      return missingLook;
+      this.#stepDownIfStillUnreadable();
+      return missingRecheck;
     }
     if (known.state === "absent") {
-      this.#blindSince = undefined;
-      return this.#withhold("no-configmap", this.#missing(), missingLook);
+      this.#unreadableSince = undefined;
+      return this.#withhold("no-configmap", this.#missing(), missingRecheck);
     }
     const now = clock.monotonic();
     const plan = planPublication({
       stored: known.document,
-      picture: {
+      view: {
         peers: this.#names.name(current, known.document, passphrase()),
         confinedTo: current.confinedTo,
         age,
-        unchangedFor: picture.unchangedFor(),
+        unchangedFor: view.unchangedFor(),
       },
       memory: { epoch, lastHash: this.#lastHash, restoredAt: this.#restoredAt, shrink: this.#shrink },
       now,
     });
     this.#shrink = plan.action === "withhold" ? plan.shrink : undefined;
-    if (plan.action === "withhold" && plan.reason === "confined") this.#endureBlindness();
-    else this.#blindSince = undefined;
+    if (plan.action === "withhold" && plan.reason === "confined") this.#stepDownIfStillUnreadable();
+    else this.#unreadableSince = undefined;
     if (plan.action === "withhold")
       return this.#withhold(plan.reason, plan.detail, Math.min(idle, (plan.retryAt ?? Infinity) - now));
     if (plan.action === "write") await this.#write(known.document, plan, signal);
@@ -180,12 +179,12 @@ export class PublishingTerm {
     return idle;
   }
 
-  /** This agent alone may lack the right, or the way, to read. */
-  #endureBlindness(): void {
+  /** Missing rights or a broken network may affect only this agent, so another candidate should try. */
+  #stepDownIfStillUnreadable(): void {
     const now = this.#options.publisher.clock.monotonic();
-    this.#blindSince ??= now;
-    if (now - this.#blindSince >= blindPatience)
-      throw new StepDownError("this agent can't read what it has to publish", blindAside);
+    this.#unreadableSince ??= now;
+    if (now - this.#unreadableSince >= unreadableTimeout)
+      throw new StepDownError("this agent can't read what it has to publish", unreadableStepDown);
   }
 
   #missing(): string {
@@ -199,7 +198,7 @@ export class PublishingTerm {
       log.restoring(stored.otherWriter);
       this.#options.report({ otherWriter: stored.otherWriter });
     }
-    this.#list.wrote(await this.#writeDespiteRefusals(stored, plan, signal));
+    this.#list.wrote(await this.#writeWithRetries(stored, plan, signal));
     memory.refusedTerms = 0;
     this.#lastHash = plan.hash;
     const now = publisher.clock.monotonic();
@@ -213,11 +212,7 @@ export class PublishingTerm {
     this.#options.report({ writtenAt: new Date(publisher.clock.now()).toISOString(), refused: undefined });
   }
 
-  async #writeDespiteRefusals(
-    stored: StoredDocument,
-    plan: Write,
-    signal: AbortSignal,
-  ): Promise<StoredDocument> {
+  async #writeWithRetries(stored: StoredDocument, plan: Write, signal: AbortSignal): Promise<StoredDocument> {
     const { client, publisher } = this.#options;
     // After the first series of refusals, one attempt at a time is enough.
     const delays = this.#refusedSince === undefined ? refusalDelays : [];
@@ -228,7 +223,7 @@ export class PublishingTerm {
         signal.throwIfAborted();
         if (!(error instanceof ApiError)) throw error;
         if (error.status === 409) this.#list.conflicted();
-        if (!isLasting(error)) throw error;
+        if (!isPermanent(error)) throw error;
         publisher.metrics.refused();
         if (delay === undefined) throw error;
         await publisher.clock.sleep(delay, signal);
@@ -254,52 +249,43 @@ export class PublishingTerm {
   }
 
   /** Another client wrote the ConfigMap. The watch delivers the new version and triggers the next check. */
-  #outrun(): number {
+  #conflicted(): number {
     const { log, publisher } = this.#options;
     log.conflict();
     publisher.metrics.conflict();
-    return missingLook;
+    return missingRecheck;
   }
 
   async #failed(error: ApiError, signal: AbortSignal): Promise<void> {
     const { log, publisher, report } = this.#options;
-    if (isLasting(error)) {
+    if (isPermanent(error)) {
       const now = publisher.clock.monotonic();
       this.#refusedSince ??= now;
       log.refused(error);
       report({ refused: error.message });
-      if (now - this.#refusedSince >= refusalPatience) throw this.#refusal(error);
+      if (now - this.#refusedSince >= refusalTimeout) throw this.#refusal(error);
     } else {
       log.failed(error);
       publisher.metrics.failed();
       report({ lastError: error.message });
     }
-    await this.#pause(error.retryAfter, signal);
+    const delay = backoffDelay(retry, this.#failures, publisher.random);
+    await publisher.clock.sleep(Math.max(delay, error.retryAfter ?? 0), signal);
     this.#failures += 1;
   }
 
   #refusal(cause: ApiError): PublicationRefusedError {
     const { memory, publisher } = this.#options;
-    const wait = backoffDelay(standAside, memory.refusedTerms, publisher.random);
+    const wait = backoffDelay(refusedStepDown, memory.refusedTerms, publisher.random);
     memory.refusedTerms += 1;
     return new PublicationRefusedError("the API server refuses the list", wait, { cause });
   }
 
   /** The last known content stays valid for another minute. */
-  #unreadable(error: ApiError): void {
+  #watchFailed(error: ApiError): void {
     const { log, publisher, report } = this.#options;
     log.failed(error);
     publisher.metrics.failed();
     report({ lastError: error.message });
-  }
-
-  /** Sleeps in steps, so that the heartbeat continues during a long Retry-After. */
-  async #pause(retryAfter: number | undefined, signal: AbortSignal): Promise<void> {
-    const { clock, heartbeat, random } = this.#options.publisher;
-    let left = Math.max(backoffDelay(retry, this.#failures, random), retryAfter ?? 0);
-    for (; left > 0; left -= idle) {
-      heartbeat?.beat();
-      await clock.sleep(Math.min(left, idle), signal);
-    }
   }
 }

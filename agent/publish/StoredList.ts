@@ -43,7 +43,7 @@ export class StoredList {
       maxAge: watchDuration,
       relistOnFailure: true,
       onChange: () => {
-        this.#look();
+        this.#readCache();
         onChange();
       },
       onFailure,
@@ -72,7 +72,7 @@ export class StoredList {
     this.#written = undefined;
   }
 
-  #look(): void {
+  #readCache(): void {
     const configMap = [...this.#reflector.items().values()][0];
     this.#seen = configMap && readStoredDocument(configMap);
     if (!configMap) this.#written = undefined;

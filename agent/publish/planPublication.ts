@@ -8,7 +8,7 @@ import { type WithholdReason, withholdReasons } from "../../lib/contract/status/
 import type { StoredDocument } from "./readStoredDocument.ts";
 
 /** The first check of a list that shrank by more than half. */
-export interface ShrinkLook {
+export interface ShrinkCheck {
   readonly count: number;
   /** In monotonic milliseconds, possibly before this agent became leader. */
   readonly at: number;
@@ -21,14 +21,14 @@ export interface PublicationMemory {
   readonly lastHash: string | undefined;
   /** When this leader last replaced data of another writer, or -Infinity. */
   readonly restoredAt: number;
-  readonly shrink: ShrinkLook | undefined;
+  readonly shrink: ShrinkCheck | undefined;
 }
 
 export interface PublicationInput {
   readonly stored: StoredDocument;
-  readonly picture: {
+  readonly view: {
     readonly peers: readonly Peer[];
-    /** Milliseconds since the picture last matched the API. */
+    /** Milliseconds since the view last matched the API. */
     readonly age: number;
     /** Milliseconds since its peers last changed. */
     readonly unchangedFor: number;
@@ -57,11 +57,11 @@ export type PublicationPlan =
       readonly detail: string;
       /** When to check again, in monotonic milliseconds; absent: at the next change. */
       readonly retryAt?: number;
-      readonly shrink?: ShrinkLook;
+      readonly shrink?: ShrinkCheck;
     };
 
 /** Milliseconds before the second check of a list that shrank by more than half. */
-const secondLook = 30_000;
+const shrinkRecheck = 30_000;
 
 /** Minimum milliseconds between two replacements of another writer's data. */
 const restorePause = 30_000;
@@ -86,32 +86,32 @@ function nextRevision({ stored, memory: { epoch } }: PublicationInput): Revision
 
 /**
  * Protects against a list that vanishes by mistake. If more than half is gone, a second check must agree 30 s later,
- * based on a newer picture that has not lost half again. The first check counts from when the picture changed, even under
+ * based on a newer view that has not lost half again. The first check counts from when the view changed, even under
  * another leader.
  */
-function guardShrinking({ stored, picture, memory, now }: PublicationInput): PublicationPlan | undefined {
-  const { peers, age, unchangedFor } = picture;
+function guardShrinking({ stored, view, memory, now }: PublicationInput): PublicationPlan | undefined {
+  const { peers, age, unchangedFor } = view;
   const count = peers.length;
   if (stored.count === undefined || count * 2 >= stored.count) return undefined;
   const known = memory.shrink && count * 2 >= memory.shrink.count ? memory.shrink : undefined;
-  const look = known ?? { count, at: now - unchangedFor };
-  const due = look.at + secondLook;
-  if (now >= due && now - age > look.at) return undefined;
+  const first = known ?? { count, at: now - unchangedFor };
+  const due = first.at + shrinkRecheck;
+  if (now >= due && now - age > first.at) return undefined;
   const detail = `the list shrank from ${stored.count} to ${count} validators; a second check must confirm it`;
   return {
     action: "withhold",
     reason: "shrinking",
     detail,
     retryAt: Math.max(due, now + 1000),
-    shrink: look,
+    shrink: first,
   };
 }
 
 /**
- * A leader that can't read namespaces sees only its own, which is no reason to take the others out. An edited list that
- * can't be read may have others.
+ * A leader that can't read namespaces sees only its own, and must not remove the validators of others. An edited list
+ * that can't be parsed may contain such validators.
  */
-function guardConfined({ stored, picture: { confinedTo } }: PublicationInput): PublicationPlan | undefined {
+function guardConfined({ stored, view: { confinedTo } }: PublicationInput): PublicationPlan | undefined {
   if (confinedTo === undefined) return undefined;
   const parsed = parsePeerDocument(stored.data);
   const isOther = ({ cluster, imported = false, namespace }: Peer): boolean =>
@@ -151,8 +151,8 @@ function nameAsStored(peers: readonly Peer[], stored: StoredDocument): readonly 
  * matter who wrote it and in which epoch.
  */
 export function planPublication(input: PublicationInput): PublicationPlan {
-  const { stored, picture } = input;
-  const peers = nameAsStored(picture.peers, stored);
+  const { stored, view } = input;
+  const peers = nameAsStored(view.peers, stored);
   const data = renderPeers(peers);
   const hash = hashPeers(data[configMapKeys.peersJson] ?? "");
   if (isUnchanged(stored, data, hash)) return { action: "nothing" };
@@ -167,7 +167,7 @@ export function planPublication(input: PublicationInput): PublicationPlan {
 const spacing = 1000;
 
 /**
- * Bytes a millisecond, at most: 300 MB in ten minutes, for which etcd keeps each version (kube-apiserver 1.37,
+ * Maximum bytes per millisecond: 300 MB in the ten minutes for which etcd keeps each version (kube-apiserver 1.37,
  * --etcd-compaction-interval). It stores 2 GiB by default, and the provisioner copies the list.
  */
 const rate = 500;

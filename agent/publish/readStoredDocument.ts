@@ -59,7 +59,7 @@ function isRendered(data: Readonly<Record<string, string>>, hash: string | undef
   return isRendering(data, parsed.document.peers);
 }
 
-/** True if an agent wrote last, of whatever version. Two writers within a second can't be told apart. */
+/** True if the last writer was an agent of any version. Two writers within a second can't be told apart. */
 function isFromAgent(managedFields: readonly ManagedFields[] = []): boolean {
   const latest = (agents: boolean): string =>
     managedFields

@@ -22,7 +22,7 @@ interface DocumentsStatus {
   readonly source: DocumentSource | undefined;
   /** `peers.differs.seconds`, in milliseconds. */
   readonly behind: number;
-  /** The agent's picture. `age` is in milliseconds. */
+  /** The agent's view. `age` is in milliseconds. */
   readonly api: MountedStatus & { readonly age: number | null };
   readonly file: MountedStatus;
 }
@@ -53,12 +53,12 @@ export function withDeprecatedFields(status: AgentStatus): AgentStatus & Depreca
     unknownNetwork in discovery.peersByNetwork && peers.source === "picture" && !peers.differs;
   const revisionOf = (hash: string | undefined): string | undefined =>
     hash === file.hash || (isNamedOnly && hash === peers.hash) ? file.revision : undefined;
-  const pictured = discovery.hash ?? undefined;
+  const viewHash = discovery.hash ?? undefined;
   const age = discovery.ageSeconds === null ? null : discovery.ageSeconds * 1_000;
   const documents = {
     source: peers.source && documentSources[peers.source],
     behind: (peers.differs?.seconds ?? 0) * 1_000,
-    api: { revision: revisionOf(pictured), hash: pictured, refusal: undefined, age },
+    api: { revision: revisionOf(viewHash), hash: viewHash, refusal: undefined, age },
     file,
   };
   const ofNetwork = `#${apply.network ?? ""}`;

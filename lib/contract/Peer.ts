@@ -19,7 +19,7 @@ export interface Peer {
   readonly networkPassphrase?: string;
   /** Name of the pod behind the address, if known and in this cluster. */
   readonly pod?: string;
-  /** The cluster of the validator, as this one calls it; absent for this one. */
+  /** The local name of the validator's cluster; absent for this cluster. */
   readonly cluster?: string;
   /** True for a validator of another cluster that a multi-cluster Service in this namespace of this cluster shows. */
   readonly imported?: boolean;
@@ -28,7 +28,7 @@ export interface Peer {
 }
 
 /**
- * Who can change an entry: a namespace, or a linked cluster as a whole. `CLUSTER/` is the name of no namespace. Nobody
+ * Who can change an entry: a namespace, or a linked cluster as a whole. `CLUSTER/` is never a namespace's name. Nobody
  * may affect the entries of others. An imported entry is its namespace's, because anyone who may create Services there
  * can invent any number of clusters.
  */
@@ -64,7 +64,7 @@ export function isNamed(peer: AnyPeer): peer is NamedPeer {
   return peer.ip === undefined;
 }
 
-/** Tells entries of the document apart: two with the same key make it invalid. */
+/** Identifies an entry of the document: two with the same key make it invalid. */
 export function entryKey({ cluster, name, namespace, network, peerString }: Peer): string {
   return [cluster, namespace, name, peerString, network].join(" ");
 }

@@ -1,5 +1,5 @@
 /**
- * Deprecated: what the list keeps of format 1, which named each network as its StellarNode or label did (`custom`,
+ * Deprecated: compatibility with format 1 of the list, which named each network as its StellarNode or label did (`custom`,
  * `pubnet`). Format 2 names it by its passphrase (`custom-HASH`, `mainnet`).
  *
  * An agent of format 1 dials nobody unless the list and the StellarNode agree on the name (0eaf7cd,

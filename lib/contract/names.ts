@@ -17,9 +17,9 @@ export const names = {
   tokenDirectory: "/var/run/secrets/kubernetes.io/serviceaccount",
   /** In each enabled namespace with validators: the first headless Service that shows their addresses. */
   validatorsService: "stellar-validators",
-  /** With the name of a linked cluster behind it: the headless Service of the validators there. */
+  /** Followed by a linked cluster's name: the headless Service of that cluster's validators. */
   linkService: "stellar-peers-",
-  /** With the same name: the Secret with the way to that cluster's list. */
+  /** Followed by the same name: the Secret with the credentials for that cluster's list. */
   linkSecret: "stellar-peers-link-",
   /** Kind in the targetRef of the endpoints of that Service. */
   linkedValidator: "Validator",
@@ -49,7 +49,7 @@ export const labels = {
   cluster: "peer-discovery.stellar.org/cluster",
   /** Set on the EndpointSlices of multi-cluster Services (KEP-1645): the cluster of the endpoints. */
   sourceCluster: "multicluster.kubernetes.io/source-cluster",
-  /** The same: the name of the Service there. */
+  /** Set on the same slices: the name of the Service in that cluster. */
   sourceService: "multicluster.kubernetes.io/service-name",
   /** Set by Submariner on objects from other clusters (submariner-io/admiral, federate.ClusterIDLabelKey). */
   submarinerCluster: "submariner-io/clusterID",

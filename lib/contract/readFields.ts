@@ -4,12 +4,12 @@ export type Fields = Readonly<Record<string, unknown>>;
 /** The fields of a type as they come from outside: any may be missing, or hold anything. */
 type Unchecked<T> = { readonly [Field in keyof T]?: unknown };
 
-/** True for an object that is no array. */
+/** True for an object that is not an array. */
 export function isRecord(value: unknown): value is Fields {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
-/** The value if it is an object and no array. `T` is the type that it claims to be. */
+/** The value if it is an object and not an array. `T` is the type that it claims to be. */
 export function readRecord<T = Fields>(value: unknown): Unchecked<T> | undefined {
   return isRecord(value) ? value : undefined;
 }

@@ -70,7 +70,7 @@ export function peerBytes(peer: Peer): number {
   );
 }
 
-/** A new picture keeps most entries of the last one. */
+/** A new view keeps most entries of the last one. */
 const renderedPeers = new WeakMap<Peer, string>();
 
 function lineOf(peer: Peer): string {
@@ -138,8 +138,8 @@ export function hashPeers(peersJson: string): string {
 }
 
 /**
- * A hash of the validators and their addresses, without their networks. The leader names networks that agents' pictures
- * leave unknown, so only this hash tells whether such a picture agrees with the list.
+ * A hash of the validators and their addresses, without their networks. The leader names networks that agents' views
+ * leave unknown, so only this hash shows whether such a view agrees with the list.
  */
 export function hashAddresses(peers: readonly Peer[]): string {
   const lines = peers.map(

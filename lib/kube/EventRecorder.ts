@@ -29,7 +29,7 @@ export interface EventRecorderOptions {
   readonly instance: string;
 }
 
-/** Length of the queue, of which one namespace takes at most 50 places. Further Events are dropped. */
+/** Length of the queue, of which one namespace takes at most 50 slots. Further Events are dropped. */
 const capacity = 250;
 
 /** Milliseconds before the same Event is written again. */
@@ -66,7 +66,7 @@ export class EventRecorder {
     const key = createHash("sha256").update(JSON.stringify(note)).digest("base64");
     const { namespace } = note.regarding;
     this.#forget();
-    if (this.#written.has(key) || !this.#hourly.hasPlace(namespace) || !this.#waiting.hasPlace(namespace))
+    if (this.#written.has(key) || !this.#hourly.hasRoom(namespace) || !this.#waiting.hasRoom(namespace))
       return;
     this.#written.set(key, { namespace, at: this.#options.clock.monotonic() });
     this.#hourly.take(namespace);

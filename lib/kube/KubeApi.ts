@@ -67,7 +67,7 @@ export interface ListOptions extends ReadOptions {
   readonly resourceVersion?: string;
   /** Objects per page, 500 by default. */
   readonly pageSize?: number;
-  /** Return at most so many objects, up to a page. The resourceVersion is that of the whole collection. */
+  /** Return at most this many objects, up to a page. The resourceVersion is that of the whole collection. */
   readonly limit?: number;
   /** What to keep of each object, in place of the client's setting. */
   readonly keep?: KeptKind;

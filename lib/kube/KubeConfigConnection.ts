@@ -52,7 +52,7 @@ export class KubeConfigConnection implements KubeConnection {
   }
 }
 
-/** What client-node makes of the current context: certificates, authentication headers, and an agent for its proxy. */
+/** client-node's credentials for the current context: certificates, authentication headers, and an agent for its proxy. */
 export async function readCredentials(config: KubeConfig): Promise<Required<KubeCredentials>> {
   const options: RequestOptions = {};
   await config.applyToHTTPSOptions(options);

@@ -1,3 +1,4 @@
+import { ChangeFilter } from "../runtime/ChangeFilter.ts";
 import { keepFields, type KeptFields, type KeptValue } from "./keepFields.ts";
 import type { KubeObject } from "./KubeObject.ts";
 import { NamespaceUsage } from "./NamespaceUsage.ts";
@@ -23,9 +24,9 @@ const remembered = 1_000;
 export class ObjectFilter {
   readonly #fields: KeptFields;
   readonly #onDropped: (dropped: DroppedObject) => void;
-  readonly #told = new Set<string>();
+  readonly #reported = new ChangeFilter();
   /** By kind and namespace. */
-  readonly #held = new Map<string, NamespaceUsage>();
+  readonly #usage = new Map<string, NamespaceUsage>();
 
   constructor(fields: KeptFields, onDropped: (dropped: DroppedObject) => void) {
     this.#fields = fields;
@@ -50,25 +51,25 @@ export class ObjectFilter {
       return undefined;
     }
     if (!this.#fits(object, characters)) return undefined;
-    this.#told.delete(keyOf(object));
+    this.#reported.forget(keyOf(object));
     return kept;
   }
 
   /** The object was deleted. */
   gone(object: KubeObject): void {
-    this.#held.get(placeOf(object))?.release(object.metadata.name ?? "");
+    this.#usage.get(placeOf(object))?.release(object.metadata.name ?? "");
   }
 
   /** A new list of this kind starts. */
   listing(kind: string): void {
-    for (const place of this.#held.keys()) if (place.startsWith(`${kind} `)) this.#held.delete(place);
+    for (const place of this.#usage.keys()) if (place.startsWith(`${kind} `)) this.#usage.delete(place);
   }
 
   /** Reports each key once. */
   drop(object: KubeObject, detail: string, key = keyOf(object)): void {
-    if (this.#told.has(key)) return;
-    if (this.#told.size >= remembered) this.#told.clear();
-    this.#told.add(key);
+    if (this.#reported.has(key)) return;
+    if (this.#reported.size >= remembered) this.#reported.clear();
+    this.#reported.changed(key);
     const { kind, metadata } = object;
     this.#onDropped({ kind, namespace: metadata.namespace ?? "", name: metadata.name ?? "", detail });
   }
@@ -77,8 +78,8 @@ export class ObjectFilter {
     const { namespace, name = "" } = object.metadata;
     if (namespace === undefined) return true;
     const place = placeOf(object);
-    const usage = this.#held.get(place) ?? new NamespaceUsage();
-    this.#held.set(place, usage);
+    const usage = this.#usage.get(place) ?? new NamespaceUsage();
+    this.#usage.set(place, usage);
     if (usage.take(name, characters)) return true;
     usage.release(name);
     this.drop(object, `its namespace is at its limit with ${usage.size} others`, place);

@@ -1,6 +1,6 @@
 /**
- * A limited number of places that namespaces share. Each may take as many as a quarter of the free ones: the first a
- * fifth of all, the next a fifth of the rest. However many some namespaces want, others find places.
+ * A limited number of slots that namespaces share. A namespace may hold up to a quarter of the number that is free: the
+ * first gets a fifth of all slots, the next a fifth of the rest. Busy namespaces therefore leave room for others.
  */
 export class SharedCapacity {
   readonly #capacity: number;
@@ -11,7 +11,7 @@ export class SharedCapacity {
     this.#capacity = capacity;
   }
 
-  hasPlace(namespace: string): boolean {
+  hasRoom(namespace: string): boolean {
     return (this.#taken.get(namespace) ?? 0) < (this.#capacity - this.#total) / 4;
   }
 

@@ -9,13 +9,13 @@ import { KubeConfigConnection } from "./KubeConfigConnection.ts";
 import type { KubeConnection } from "./KubeConnection.ts";
 
 interface KubeconfigText {
-  /** Null in what `kind delete cluster` leaves. */
+  /** Null in a kubeconfig after `kind delete cluster`. */
   readonly users?:
     | readonly { readonly name?: string; readonly user?: { readonly tokenFile?: string } | null }[]
     | null;
 }
 
-/** The first line of an error. Further ones of a YAML error quote the text, and so its tokens. */
+/** The first line of an error. The other lines of a YAML error quote the file, including its tokens. */
 function withoutQuote(error: unknown): Error {
   const [first] = (error instanceof Error ? error.message : String(error)).split("\n");
   return new Error(first);
@@ -31,7 +31,7 @@ function withScheme(cluster: Cluster): Cluster {
 /**
  * Loads a kubeconfig with client-node, and adds what client-node ignores: a user's `tokenFile`, which takes
  * precedence over `token` (client-go, tools/clientcmd/api/v1 AuthInfo). Incomplete contexts and clusters are left out:
- * as for kubectl, they matter only to those who choose them (ConfirmUsable in client-go's clientcmd/validation.go).
+ * as for kubectl, they matter only if they are selected (ConfirmUsable in client-go's clientcmd/validation.go).
  */
 export function loadKubeconfigFile(path: string): KubeConfig {
   const config = new KubeConfig();

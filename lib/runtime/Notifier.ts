@@ -3,7 +3,7 @@ import type { Clock } from "./Clock.ts";
 /** A shared abort reason: a new one for each wait would cost a stack trace. */
 const notified = new Error("notified");
 
-/** Wakes up one loop to look again. A notification without a waiter is kept; several count as one. */
+/** Wakes up one loop for its next pass. A notification without a waiter is kept; several count as one. */
 export class Notifier {
   #pending = false;
   #wake: (() => void) | undefined;

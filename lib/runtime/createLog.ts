@@ -11,8 +11,8 @@ function serializeError(error: unknown): unknown {
   if (!(error instanceof Error)) return error;
   if (!(error instanceof OperationalError)) return pino.stdSerializers.err(error);
   const { message, name, cause } = error;
-  const told = new Set(["message", "name", "cause", "stack"]);
-  const fields = Object.fromEntries(Object.entries(error).filter(([field]) => !told.has(field)));
+  const omitted = new Set(["message", "name", "cause", "stack"]);
+  const fields = Object.fromEntries(Object.entries(error).filter(([field]) => !omitted.has(field)));
   const causes = causesOf(cause).filter((text) => !message.includes(text));
   return { type: name, message, ...fields, ...(causes.length > 0 && { causes }) };
 }

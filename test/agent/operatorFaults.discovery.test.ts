@@ -46,7 +46,7 @@ async function discover(
 /** The plan of a new leader that has just seen these peers. */
 function planFirst(stored: StoredDocument, peers: readonly Peer[]): PublicationPlan {
   const memory = { epoch: 3, lastHash: undefined, restoredAt: -Infinity, shrink: undefined };
-  return planPublication({ stored, picture: { peers, age: 0, unchangedFor: 0 }, memory, now: 0 });
+  return planPublication({ stored, view: { peers, age: 0, unchangedFor: 0 }, memory, now: 0 });
 }
 
 describe("faults of the operator's own discovery, in discovery", () => {
@@ -140,8 +140,8 @@ describe("faults of the operator's own discovery, in discovery", () => {
   it("13: a cluster without IPv4 is named as the reason for an empty list", () => {
     const six = (name: string) =>
       slice(name, [endpoint("fd00::1", { pod: `${name}-0` })], { addressType: "IPv6" });
-    const pictured = viewOf({ nodes: [node("v"), node("w")], slices: [six("v"), six("w")] });
-    assert.match(explainNobody(pictured) ?? "", /^ipv6-only: none of 2 validators can be listed/);
+    const view = viewOf({ nodes: [node("v"), node("w")], slices: [six("v"), six("w")] });
+    assert.match(explainNobody(view) ?? "", /^ipv6-only: none of 2 validators can be listed/);
     const mixed = viewOf({
       nodes: [node("v"), node("w")],
       slices: [six("v"), slice("w", [endpoint("10.0.0.1")])],

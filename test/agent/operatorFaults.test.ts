@@ -50,7 +50,7 @@ class Agents {
     const { api, clock } = this;
     api.put(lease);
     api.put(makeStored([], "0.0"));
-    const picture = {
+    const view = {
       current: () => ({ peers: [1, 2, 3].map((n) => makePeer(n)), omissions: [] }),
       age: () => 0,
       unchangedFor: () => 0,
@@ -68,7 +68,7 @@ class Agents {
         log,
         configMap,
         holder: identity,
-        picture,
+        view,
         metrics: silent,
       });
       return new Candidate({

@@ -70,7 +70,7 @@ describe("documents that come from outside, drawn and mutated", () => {
       const document = readStoredDocument(configMap);
       const plan = planPublication({
         stored: document,
-        picture: { peers, age: 0, unchangedFor: 0 },
+        view: { peers, age: 0, unchangedFor: 0 },
         memory: { epoch: 8, lastHash: undefined, restoredAt: -Infinity, shrink: undefined },
         now: 1_000,
       });
@@ -97,7 +97,7 @@ describe("documents that come from outside, drawn and mutated", () => {
     });
   });
 
-  it("StellarNodes and EndpointSlices: the picture is a document that every reader takes", () => {
+  it("StellarNodes and EndpointSlices: the view is a document that every reader takes", () => {
     const node = objects.node("alpha", { namespace: "stellar" });
     const slice = objects.slice("alpha", [objects.endpoint("10.0.0.1", { pod: "alpha-0" })], {
       namespace: "stellar",

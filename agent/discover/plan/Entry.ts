@@ -17,7 +17,7 @@ interface PeerParts {
   readonly external?: boolean;
 }
 
-/** A discovered validator. Only with an IPv4 address can it be an entry of peers.json. */
+/** A discovered validator. It needs an IPv4 address to be an entry of peers.json. */
 export function makePeer({
   namespace,
   name,

@@ -32,11 +32,11 @@ function evidenceOf(addresses: readonly ObservedAddress[]): (address: ObservedAd
 }
 
 function claims({ namespace, pod, ip, port }: ObservedAddress): readonly string[] {
-  const address = `${namespace}/address ${ip}:${port}`;
-  return pod === undefined ? [address] : [address, `${namespace}/pod ${pod}`];
+  const endpoint = `${namespace}/address ${ip}:${port}`;
+  return pod === undefined ? [endpoint] : [endpoint, `${namespace}/pod ${pod}`];
 }
 
-/** True if all name a pod, and no two share a pod's name or an IP address. That is usual, and needs no ranking. */
+/** True if each address names a pod, and no two share a pod or an IP address. This usual case needs no ranking. */
 export function areDistinct(addresses: readonly Pick<ObservedAddress, "ip" | "pod">[]): boolean {
   const [pods, ips] = [new Set<string>(), new Set<string>()];
   for (const { ip, pod } of addresses) {

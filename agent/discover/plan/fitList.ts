@@ -14,17 +14,17 @@ interface Entry {
 }
 
 /** A tenant with its entries. */
-interface Holder {
+interface TenantGroup {
   readonly tenant: string;
   readonly entries: readonly Entry[];
   readonly bytes: number;
 }
 
 /** Maximum bytes of a list besides its entries: brackets, and the digits of `peer_count`. */
-const frame = 16;
+const listOverhead = 16;
 
 /** Maximum bytes of an entry's JSON besides its texts: keys, punctuation and port. */
-const scaffold = 190;
+const entryOverhead = 190;
 
 /**
  * The size that counts for a peer: its bytes, or twice the bytes of its network's keys if that is more. ConfigMap
@@ -39,7 +39,7 @@ function costOf(peer: Peer): number {
 }
 
 /** An upper bound of the cost without rendering: a character takes at most six bytes in JSON. */
-function mostOf({
+function maxCostOf({
   name,
   namespace,
   nodeType,
@@ -53,7 +53,7 @@ function mostOf({
 }: Peer): number {
   const texts = name.length + namespace.length + nodeType.length + network.length + statedNetwork.length;
   const known = (networkPassphrase?.length ?? 0) + (pod?.length ?? 0) + (cluster?.length ?? 0);
-  return 6 * (texts + known) + ip.length + 5 * (peerString.length + 1) + scaffold;
+  return 6 * (texts + known) + ip.length + 5 * (peerString.length + 1) + entryOverhead;
 }
 
 function sum<T>(items: readonly T[], bytesOf: (item: T) => number): number {
@@ -61,12 +61,12 @@ function sum<T>(items: readonly T[], bytesOf: (item: T) => number): number {
 }
 
 /** Smallest first. */
-function groupByHolder(entries: readonly Entry[]): readonly Holder[] {
+function groupByTenant(entries: readonly Entry[]): readonly TenantGroup[] {
   const groups = Map.groupBy(entries, ({ peer }) => tenantOf(peer));
-  const holders = [...groups].map(([tenant, entries]) => {
+  const tenants = [...groups].map(([tenant, entries]) => {
     return { tenant, entries, bytes: sum(entries, ({ bytes }) => bytes) };
   });
-  return holders.sort((a, b) => a.bytes - b.bytes);
+  return tenants.sort((a, b) => a.bytes - b.bytes);
 }
 
 /** Number of leading entries that fit into the share. The first entry may exceed it if enough bytes are left. */
@@ -79,25 +79,25 @@ function countFitting(entries: readonly Entry[], share: number, left: number): n
   return beyond === -1 ? entries.length : beyond;
 }
 
-function omit(holder: Holder, { name, namespace }: Peer, share: number): Omission {
-  const owner = holder.tenant.endsWith("/") ? "its cluster needs" : "its namespace needs";
-  const subject = holder.tenant === "" ? "the static peers need" : owner;
-  const detail = `${subject} ${holder.bytes} bytes of the list and may use ${Math.max(share, 0)}`;
+function omit(group: TenantGroup, { name, namespace }: Peer, share: number): Omission {
+  const owner = group.tenant.endsWith("/") ? "its cluster needs" : "its namespace needs";
+  const subject = group.tenant === "" ? "the static peers need" : owner;
+  const detail = `${subject} ${group.bytes} bytes of the list and may use ${Math.max(share, 0)}`;
   return { namespace, name, reason: "list-full", detail };
 }
 
 function cut(entries: readonly Entry[], space: number): FittedList {
-  const holders = groupByHolder(entries);
+  const tenants = groupByTenant(entries);
   const kept: Peer[] = [];
   const omissions: Omission[] = [];
   let left = space;
-  for (const [index, holder] of holders.entries()) {
-    const share = Math.floor(left / (holders.length - index));
-    const count = countFitting(holder.entries, share, left);
-    const fitting = holder.entries.slice(0, count);
+  for (const [index, group] of tenants.entries()) {
+    const share = Math.floor(left / (tenants.length - index));
+    const count = countFitting(group.entries, share, left);
+    const fitting = group.entries.slice(0, count);
     left -= sum(fitting, ({ bytes }) => bytes);
     for (const { peer } of fitting) kept.push(peer);
-    for (const { peer } of holder.entries.slice(count)) omissions.push(omit(holder, peer, share));
+    for (const { peer } of group.entries.slice(count)) omissions.push(omit(group, peer, share));
   }
   return { peers: kept.sort(comparePeers), omissions };
 }
@@ -112,8 +112,8 @@ function cut(entries: readonly Entry[], space: number): FittedList {
  * from a smaller one. If a share is too small for any entry, namespaces keep their first entry while space is left.
  */
 export function fitList(peers: readonly Peer[], maxBytes: number): FittedList {
-  const space = maxBytes - frame;
-  if (sum(peers, mostOf) <= space) return { peers, omissions: [] };
+  const space = maxBytes - listOverhead;
+  if (sum(peers, maxCostOf) <= space) return { peers, omissions: [] };
   const entries = peers.map((peer) => ({ peer, bytes: costOf(peer) }));
   if (sum(entries, ({ bytes }) => bytes) <= space) return { peers, omissions: [] };
   return cut(

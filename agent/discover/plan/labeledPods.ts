@@ -45,8 +45,8 @@ export function networksOfPods(slices: readonly ObservedSlice[]): ReadonlyMap<st
 }
 
 /**
- * A user's slice with the ports of the pods themselves, as the provisioner shows them, if it has no peer port or just
- * Core's default. A Service without `targetPort` repeats that number whatever the pod declares.
+ * Gives a user's slice the pods' own ports, from the provisioner's slices, if it has no peer port or only Core's
+ * default. A Service without `targetPort` repeats that number whatever the pod declares.
  */
 export function withPortsOfPods(slice: ObservedSlice, labeled: SlicesByPod): ObservedSlice {
   if (labeled.size === 0 || (slice.port ?? defaultPeerPort) !== defaultPeerPort) return slice;

@@ -6,7 +6,7 @@ import { type CountedNamespaces, explainExclusion } from "./CountedNamespaces.ts
 /** Maximum number of endpoints for each namespace: more than fit into the list (maxListBytes). */
 const mostEndpoints = 6_000;
 
-/** By name, not by time: otherwise, each write would change which endpoints count. */
+/** Sorts by name. If it sorted by time, each write would change which endpoints count. */
 function compareNames(a: ObservedSlice, b: ObservedSlice): number {
   return compareText(a.service, b.service) || compareText(a.name, b.name);
 }
@@ -16,7 +16,7 @@ function limit(slices: readonly ObservedSlice[]): Gathered<ObservedSlice> {
   const sorted = slices.toSorted(compareNames);
   let endpoints = 0;
   const beyond = sorted.findIndex((slice) => {
-    // No others have entries.
+    // Only IPv4 endpoints become entries.
     if (slice.addressType === "IPv4") endpoints += slice.endpoints.length;
     return endpoints > mostEndpoints;
   });
@@ -30,7 +30,7 @@ function limit(slices: readonly ObservedSlice[]): Gathered<ObservedSlice> {
 
 /**
  * Limits how many endpoints of a namespace can become entries, because thousands of Services may select the same pods.
- * One omission stands for the rest. The order of the slices does not matter, so all agents keep the same.
+ * One omission covers the rest. The order of the slices does not matter, so all agents keep the same ones.
  */
 export function limitSlices(
   slices: readonly ObservedSlice[],

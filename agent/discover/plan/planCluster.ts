@@ -19,7 +19,7 @@ import { isExternal } from "./resolveAdvertisedAddress.ts";
 export interface ClusterObservation extends Admittance {
   readonly nodes: readonly ObservedNode[];
   readonly slices: readonly ObservedSlice[];
-  /** Those of the slices whose endpoints are validators without a StellarNode. */
+  /** The slices whose endpoints are validators without a StellarNode. */
   readonly selected: ReadonlySet<ObservedSlice>;
   readonly loadBalancers: readonly LoadBalancer[];
 }
@@ -27,7 +27,7 @@ export interface ClusterObservation extends Admittance {
 /** One namespace, with what its slices say about its pods. */
 interface Namespace extends ClusterObservation {
   readonly namespace: string;
-  /** Differs if its Admittance does. */
+  /** Changes when its Admittance changes. */
   readonly admittance: string;
   /** The pods that the provisioner's Services show. */
   readonly labeled: SlicesByPod;
@@ -115,7 +115,7 @@ function findSlices(
   );
 }
 
-/** The StellarNodes. What one leaves open, the `services` in front of its pod and the pod's label may state. */
+/** Plans the StellarNodes. If one omits a value, the `services` in front of its pod or the pod's label may supply it. */
 function planNodes(place: Namespace, services: readonly ServiceEntry[]): Gathered<Entry> {
   const { networks, nodes, selected, slices } = place;
   if (nodes.length === 0) return gather([]);
@@ -149,7 +149,7 @@ function planNodes(place: Namespace, services: readonly ServiceEntry[]): Gathere
   );
 }
 
-/** What follows a StellarNode's name in the names of its validator's pods. */
+/** The suffixes that a StellarNode's name gets in the names of its validator pods. */
 const podSuffixes = [/-0$/, /-green-0$/];
 
 function isPodOf(nodes: ReadonlySet<string>, pod: string): boolean {

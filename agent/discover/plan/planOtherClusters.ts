@@ -43,7 +43,7 @@ function planLinked(slice: ObservedSlice, loopbackPeers: boolean): readonly Peer
 }
 
 /**
- * The slices of one cluster, like those of this one. Their labels are this cluster's (Cilium) or the other's
+ * Plans the slices of another cluster like local ones. Their labels are this cluster's (Cilium) or the other's
  * (Submariner), and their addresses are the right ones, so `advertise-address` is ignored.
  */
 function planImported(
@@ -74,9 +74,9 @@ function addressesOf({ behind, peer: { namespace, peerString } }: Entry): readon
 
 /**
  * The validators of other clusters. Each tenant (tenantOf) has an address once for a network, whatever others claim.
- * Multi-cluster Services also show the endpoints of this cluster: what their namespace has among its `own` entries is
- * left to these, and what a linked cluster lists under the same names is left to that. Their
- * slices must be `selected`, or labeled as a validator's.
+ * Multi-cluster Services also show the endpoints of this cluster: such an endpoint is skipped if its namespace has it
+ * among the `own` entries, or if a linked cluster lists it under the same names. The slices of these Services
+ * must be `selected`, or labeled as a validator's.
  */
 export function planOtherClusters(
   { imported, linked }: SlicesByOrigin,

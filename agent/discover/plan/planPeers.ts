@@ -10,22 +10,22 @@ import { type Admittance, leaveOut, type Owner } from "./omissions.ts";
 import { planCluster } from "./planCluster.ts";
 import { planOtherClusters, sortByOrigin } from "./planOtherClusters.ts";
 
-/** The input of a picture. */
+/** The input of a view. */
 export interface Observation extends Admittance {
   /** Undefined with source `endpointslices`. */
   readonly nodes: readonly ObservedNode[] | undefined;
   readonly slices: readonly ObservedSlice[];
   /**
-   * Those of the slices whose endpoints are validators without a StellarNode; the others only give addresses to
+   * The slices whose endpoints are validators without a StellarNode; the others only give addresses to
    * StellarNodes. By default none beside `nodes`, otherwise all.
    */
   readonly selected?: ReadonlySet<ObservedSlice>;
   /** Empty if no validator advertises one. */
   readonly loadBalancers: readonly LoadBalancer[];
   readonly staticPeers: readonly Peer[];
-  /** Where the list is, and the slices of linked clusters. */
+  /** The namespace of the list and of the slices of linked clusters. */
   readonly peersNamespace: string;
-  /** The agent's. */
+  /** The agent's namespace. */
   readonly ownNamespace: string;
 }
 
@@ -42,8 +42,8 @@ function omitName({ namespace, name, host }: NamedPeer): Omission {
 }
 
 /**
- * The pods' own addresses, where others are advertised. An address that several validators claim is that of the agent's
- * own namespace, otherwise nobody's, also if some of them are `elsewhere`. Validators of this cluster without a pod
+ * The pods' own addresses, where others are advertised. If several validators claim an address, including those
+ * `elsewhere`, it belongs to the one in the agent's namespace, or to none. Validators of this cluster without a pod
  * don't count, because no Core of theirs runs.
  */
 function findPodAddresses(

@@ -41,15 +41,15 @@ function first<T>(
 }
 
 /**
- * The one that has the Service's advertised address, which leads to one validator at best: the first pod by name, so
- * that all agents choose alike, whatever addresses the pods have.
+ * Chooses the pod behind the Service's advertised address, which can lead to only one validator. It takes the first
+ * pod by name, so that all agents agree whatever the pods' addresses are.
  */
 function chooseAdvertised(found: readonly ObservedAddress[]): ObservedAddress | undefined {
   const [name] = found.flatMap(({ pod }) => pod ?? []).sort();
   return found.find(({ pod }) => pod === name);
 }
 
-/** A label states no passphrase, so a network's names are all of it. */
+/** A label has no passphrase, so the names alone identify a network. */
 const entries = new Memo<ServiceEntry>();
 
 /**

@@ -20,7 +20,7 @@ import {
 import { compareResourceVersions } from "../../../lib/kube/KubeObject.ts";
 import { type ObservedNetwork, readNetwork } from "./observedNetwork.ts";
 
-/** The metadata that tells when an object was written. */
+/** The metadata that says when an object was written. */
 export interface Written {
   readonly resourceVersion: string | undefined;
   /** In UTC and whole seconds (Kubernetes 1.37, metav1.Time), so that it sorts as text. */
@@ -139,8 +139,8 @@ function withLabeledPorts(
 /**
  * The name of the slice's Service. Submariner sets the label of multi-cluster Services instead of Kubernetes' own
  * (submariner-io/lighthouse, service_endpoint_slices.go). Without its cluster ID, such a slice is the copy that
- * Submariner made of one of this cluster, to send it to others: it has no Service here. Nor has one that is not in the
- * namespace it is for: Submariner's broker, which may be a cluster with validators, keeps those of all clusters.
+ * Submariner made of one of this cluster, to send it to others: it has no Service here. The same is true of a slice
+ * outside its source namespace: Submariner's broker keeps the slices of all clusters, and may run validators itself.
  */
 function readService(metadata: ReturnType<typeof readRecord<V1ObjectMeta>>): string | undefined {
   const ownLabels = readRecord(metadata?.labels);

@@ -16,7 +16,7 @@ export interface LoadBalancer {
 /** Core's usual port (PEER_PORT in Config::Config, v27.1.0). */
 const usualPort = 11_625;
 
-/** The port of a Service that has one without a name, as `kubectl expose` makes it, if that leads to Core's usual one. */
+/** A Service's unnamed port, as `kubectl expose` creates it, if it targets Core's default port. */
 function readOnlyPort(ports: unknown): number | undefined {
   const [only, second] = readList(ports).map(readRecord);
   const isUnnamed = only?.["name"] === undefined && second === undefined;

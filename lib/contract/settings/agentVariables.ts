@@ -28,7 +28,7 @@ const coreUrl: Kind<string> = {
 
 const acceptedInterval = duration("a duration from 1s to 10m", 1_000, 600_000);
 
-/** A picture is stale after 60 s, so resyncs must be more frequent. Longer intervals are deprecated: 0.1.0 took them. */
+/** A view is stale after 60 s, so resyncs must be more frequent. Longer intervals are deprecated: 0.1.0 took them. */
 const pollInterval: Kind<number> = {
   ...acceptedInterval,
   parse: (value) => {

@@ -12,7 +12,7 @@ const defaultPort = "11625";
 
 const label = "[a-z0-9](?:[-a-z0-9]{0,61}[a-z0-9])?";
 
-/** RFC 1123. The last part begins with a letter, which tells a name from an address. */
+/** RFC 1123. The last part begins with a letter, which distinguishes a name from an address. */
 const hostname = new RegExp(String.raw`^(?=.{1,253}$)(?:${label}\.)*(?=[a-z])${label}\.?$`, "i");
 
 export function isHostname(text: string): boolean {

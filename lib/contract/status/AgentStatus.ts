@@ -56,12 +56,12 @@ export interface NamespacesStatus {
   readonly count: number;
 }
 
-/** The agent's own picture of the validators. Null stands for what is unknown before the first picture. */
+/** The agent's own view of the validators. Fields are null if they are unknown before the first view. */
 export interface DiscoveryStatus {
   readonly configured: SourceName | "auto";
   readonly source: SourceName | null;
   readonly ageSeconds: number | null;
-  /** SHA-256 in hex of the peers.json for this picture. */
+  /** SHA-256 in hex of the peers.json for this view. */
   readonly hash: string | null;
   readonly peers: number;
   readonly peersByNetwork: Readonly<Record<string, number>>;
@@ -91,23 +91,23 @@ export interface PublisherStatus {
   readonly otherWriter?: string;
 }
 
-/** The difference between the mounted list and a fresh picture. Addresses are `ip:port#network`, at most 20 of each. */
+/** The difference between the mounted list and a fresh view. Addresses are `ip:port#network`, at most 20 of each. */
 export interface ListDifference {
-  /** In the picture but not in the list. */
+  /** In the view but not in the list. */
   readonly missing: readonly string[];
-  /** In the list but not in the picture. */
+  /** In the list but not in the view. */
   readonly extra: readonly string[];
   /** Total number of differing entries. */
   readonly count: number;
 }
 
 export interface PeerSelectionStatus {
-  /** Undefined while the agent waits for its first picture. */
+  /** Undefined while the agent waits for its first view. */
   readonly source: PeerSource | undefined;
   readonly reason: string;
   /** SHA-256 in hex of the peers.json for these peers. */
   readonly hash: string | undefined;
-  /** Only for a picture with unknown networks, which the list may name: the hash without networks (hashAddresses). */
+  /** Only for a view with unknown networks, which the list may name: the hash without networks (hashAddresses). */
   readonly addressHash?: string;
   /** Undefined if the lists are equal or can't be compared. */
   readonly differs: (ListDifference & { readonly seconds: number }) | undefined;
@@ -121,7 +121,7 @@ export interface MountedStatus {
   readonly refusal: { readonly reason: string; readonly detail: string } | undefined;
 }
 
-/** In seconds. Core closes a ledger about every 5 s; from this age of the last one on, it is not healthy. */
+/** In seconds. Core closes a ledger about every 5 s; it is not healthy once its last ledger is this old. */
 export const maxLedgerAge = 15;
 
 /** The parts of Core's `/info` that the agent uses. */
@@ -216,7 +216,7 @@ export interface SharedAddress {
 
 /** What the agent measures beyond its planned connections. Agents of earlier releases report none of it. */
 export interface PeeringProblems {
-  /** Absent while the validator is listed, and for a Core that is no validator. */
+  /** Absent while the validator is listed, and for a Core that is not a validator. */
   readonly omission?: OwnOmission | undefined;
   readonly noPeers?: NoPeers | undefined;
   /** Validators whose network is unknown and whose Cores don't answer, as `NAMESPACE/NAME at IP:PORT: WHY`. At most 20. */

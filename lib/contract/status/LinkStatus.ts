@@ -1,9 +1,9 @@
 import type { LinkProblem } from "./statusCodes.ts";
 
-/** What is known of a linked cluster, for people. */
+/** The state of a linked cluster, as the webhook's `/links` reports it. */
 export interface LinkStatus {
   readonly cluster: string;
-  /** Seconds since its list was last known to be current; null if it never was since this provisioner leads. */
+  /** Seconds since its list was last known to be current; null if it has not been current in this term. */
   readonly ageSeconds: number | null;
   /** Validators in its list, and those of them that are peers here. */
   readonly listed: number;

@@ -28,7 +28,7 @@ function isCount(value: unknown): value is number {
   return Number.isSafeInteger(value) && (value as number) >= 0;
 }
 
-/** Reads each field for itself: one that is wrong is absent. Undefined if none is left. */
+/** Reads each field separately and omits invalid ones. Undefined if none is valid. */
 export function readQuorum(value: unknown): Quorum | undefined {
   if (typeof value !== "object" || value === null) return undefined;
   const fields = value as Readonly<Record<string, unknown>>;

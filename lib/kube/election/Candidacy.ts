@@ -1,7 +1,7 @@
 import { backoffDelay } from "../../runtime/backoffDelay.ts";
+import { sleepWithHeartbeat } from "../../runtime/sleepWithHeartbeat.ts";
 import { ApiError } from "../ApiError.ts";
 import { decideElection, type ElectionDecision, type ObservedLease } from "./decideElection.ts";
-import { pause } from "./electionTiming.ts";
 import type { Lease } from "./Lease.ts";
 import type { StandbyOptions } from "./Standby.ts";
 
@@ -11,26 +11,26 @@ export interface CandidacyOptions extends StandbyOptions {
   readonly observed: () => ObservedLease | undefined;
 }
 
-/** The Lease was acquired. */
-export interface Victory {
+/** The result of acquiring the Lease. */
+export interface Acquisition {
   readonly lease: Lease;
   /** When the successful request was sent, in monotonic milliseconds. */
   readonly sentAt: number;
 }
 
-type Chance = Extract<ElectionDecision, { readonly action: "take" }> | { readonly action: "create" };
+type Attempt = Extract<ElectionDecision, { readonly action: "take" }> | { readonly action: "create" };
 
 /** Backoff in milliseconds while the API fails. */
 const retry = { initial: 1000, maximum: 15_000 };
 /** This many conflicts in a row are retried at once; further ones wait for the backoff. */
 const quickConflicts = 3;
 
-/** A candidate waits until the Lease can be taken, then tries to take the version it saw. */
+/** Acquires the Lease, like client-go's `acquire`: waits until it is available, then updates the observed version. */
 export class Candidacy {
   readonly #options: CandidacyOptions;
   #failures = 0;
   /** When the Lease was last read, in monotonic milliseconds. */
-  #lookedAt = -Infinity;
+  #readAt = -Infinity;
 
   constructor(options: CandidacyOptions) {
     this.#options = options;
@@ -41,16 +41,17 @@ export class Candidacy {
    * returns during a write, which could make it the holder of a Lease that nobody renews. Rejects when the signal
    * aborts.
    */
-  async run(signal: AbortSignal): Promise<Victory | undefined> {
+  async run(signal: AbortSignal): Promise<Acquisition | undefined> {
     for (;;) {
-      const chance = await this.#chance(signal);
-      if (!chance) return undefined;
-      const victory = await this.#reach(chance, signal);
-      if (victory) return victory;
+      const attempt = await this.#waitUntilAvailable(signal);
+      if (!attempt) return undefined;
+      const acquisition = await this.#tryAcquire(attempt, signal);
+      if (acquisition) return acquisition;
     }
   }
 
-  async #chance(signal: AbortSignal): Promise<Chance | undefined> {
+  /** Waits until the Lease can be taken or created. Undefined if this process should no longer be a candidate. */
+  async #waitUntilAvailable(signal: AbortSignal): Promise<Attempt | undefined> {
     const { changed, clock, heartbeat, random, isCandidate, timing } = this.#options;
     for (let ready = false; ;) {
       heartbeat?.beat();
@@ -60,7 +61,7 @@ export class Candidacy {
         ready = false;
         const remaining = decision.action === "follow" ? decision.remaining : timing.leaseDuration;
         await changed.wait(clock, Math.min(remaining, timing.leaseDuration), signal);
-        if (this.#shouldLookAgain()) await this.#lookAgain(signal);
+        if (this.#shouldReread()) await this.#reread(signal);
       } else if (ready || (decision.action === "take" && decision.reason === "own")) {
         return decision;
       } else {
@@ -70,15 +71,15 @@ export class Candidacy {
     }
   }
 
-  /** Reads a missing Lease now and then: if only a read has missed it, the watch does not show it again. */
-  #shouldLookAgain(): boolean {
+  /** A missing Lease is read again periodically. If only a read missed it, the watch will not deliver it again. */
+  #shouldReread(): boolean {
     const { clock, observed, timing } = this.#options;
     const last = observed();
     const isMissing = last !== undefined && !last.lease;
-    return isMissing && clock.monotonic() - this.#lookedAt >= timing.leaseDuration;
+    return isMissing && clock.monotonic() - this.#readAt >= timing.leaseDuration;
   }
 
-  #decide(): ElectionDecision | Chance {
+  #decide(): ElectionDecision | Attempt {
     const { clock, create, identity, log, observed, timing } = this.#options;
     const decision = decideElection(observed(), identity, timing.leaseDuration, clock.monotonic());
     if (decision.action !== "wait" || decision.reason !== "missing") return decision;
@@ -86,48 +87,48 @@ export class Candidacy {
     return create ? { action: "create" } : decision;
   }
 
-  async #reach(chance: Chance, signal: AbortSignal): Promise<Victory | undefined> {
+  async #tryAcquire(attempt: Attempt, signal: AbortSignal): Promise<Acquisition | undefined> {
     const { client, clock, log, timing } = this.#options;
     const sentAt = clock.monotonic();
     try {
-      const lease = await (chance.action === "take"
-        ? client.hold(chance.lease, signal)
+      const lease = await (attempt.action === "take"
+        ? client.hold(attempt.lease, signal)
         : client.create(signal));
       this.#failures = 0;
       if (clock.monotonic() - sentAt >= timing.renewDeadline) return undefined;
-      log.acquired(chance.action === "take" ? chance.reason : "created", lease.spec?.leaseTransitions ?? 0);
+      log.acquired(attempt.action === "take" ? attempt.reason : "created", lease.spec?.leaseTransitions ?? 0);
       return { lease, sentAt };
     } catch (error) {
       signal.throwIfAborted();
-      await this.#missed(error, signal);
+      await this.#handleFailure(error, signal);
       return undefined;
     }
   }
 
   /** After a conflict, the Lease has changed: read it again. Other errors are retried after the backoff. */
-  async #missed(error: unknown, signal: AbortSignal): Promise<void> {
+  async #handleFailure(error: unknown, signal: AbortSignal): Promise<void> {
     if (!(error instanceof ApiError)) throw error;
     const changed = error.status === 409 || error.status === 404;
     if (!changed) this.#options.log.failed(error);
-    if (!changed || this.#failures >= quickConflicts) await this.#pause(error.retryAfter, signal);
+    if (!changed || this.#failures >= quickConflicts) await this.#backOff(error.retryAfter, signal);
     this.#failures += 1;
-    if (changed) await this.#lookAgain(signal);
+    if (changed) await this.#reread(signal);
   }
 
-  async #lookAgain(signal: AbortSignal): Promise<void> {
-    this.#lookedAt = this.#options.clock.monotonic();
+  async #reread(signal: AbortSignal): Promise<void> {
+    this.#readAt = this.#options.clock.monotonic();
     try {
       this.#options.observe(await this.#options.client.get(signal));
     } catch (error) {
       signal.throwIfAborted();
       if (!(error instanceof ApiError)) throw error;
       this.#options.log.failed(error);
-      await this.#pause(error.retryAfter, signal);
+      await this.#backOff(error.retryAfter, signal);
     }
   }
 
-  async #pause(retryAfter: number | undefined, signal: AbortSignal): Promise<void> {
+  async #backOff(retryAfter: number | undefined, signal: AbortSignal): Promise<void> {
     const delay = backoffDelay(retry, this.#failures, this.#options.random);
-    await pause(Math.max(delay, retryAfter ?? 0), this.#options, signal);
+    await sleepWithHeartbeat(Math.max(delay, retryAfter ?? 0), this.#options, signal);
   }
 }

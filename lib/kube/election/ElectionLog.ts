@@ -1,3 +1,4 @@
+import { ChangeFilter } from "../../runtime/ChangeFilter.ts";
 import type { Log } from "../../runtime/Log.ts";
 import { ApiError } from "../ApiError.ts";
 import type { ElectionDecision } from "./decideElection.ts";
@@ -29,8 +30,7 @@ export class ElectionLog {
   readonly #log: Log;
   readonly #lease: string;
   readonly #creates: boolean;
-  #trouble: string | undefined;
-  #holder: string | undefined;
+  readonly #reported = new ChangeFilter();
 
   /** `lease` is NAMESPACE/NAME. */
   constructor(log: Log, lease: string, creates: boolean) {
@@ -40,15 +40,13 @@ export class ElectionLog {
   }
 
   acquired(reason: Taken, epoch: number): void {
-    this.#trouble = undefined;
-    this.#holder = undefined;
+    this.#reported.clear();
     const fields = { event: "leader.acquired", lease: this.#lease, epoch, reason } as const;
     this.#log.info(fields, `became leader: ${takenBecause[reason]}`);
   }
 
   following(holder: string): void {
-    if (holder === "" || holder === this.#holder) return;
-    this.#holder = holder;
+    if (holder === "" || !this.#reported.changed("holder", holder)) return;
     this.#log.info({ event: "leader.changed", lease: this.#lease, holder }, `${holder} is the leader now`);
   }
 
@@ -81,14 +79,13 @@ export class ElectionLog {
     this.#report(`failed ${status}`, explanation, error);
   }
 
-  /** The Lease was seen or the API answers again, so the next failure is logged. */
+  /** Call this when the Lease exists or the API answers again, so that the next failure is logged. */
   recovered(): void {
-    this.#trouble = undefined;
+    this.#reported.forget("problem");
   }
 
-  #report(trouble: string, sentence: string, err?: unknown): void {
-    if (trouble === this.#trouble) return;
-    this.#trouble = trouble;
+  #report(problem: string, sentence: string, err?: unknown): void {
+    if (!this.#reported.changed("problem", problem)) return;
     const fields = { event: "leader.failed", lease: this.#lease } as const;
     this.#log.warn(err === undefined ? fields : { ...fields, err }, sentence);
   }

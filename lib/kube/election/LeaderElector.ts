@@ -7,17 +7,18 @@ import { NestedAbort } from "../../runtime/NestedAbort.ts";
 import { Notifier } from "../../runtime/Notifier.ts";
 import type { Random } from "../../runtime/Random.ts";
 import { runTasks } from "../../runtime/runTasks.ts";
+import { sleepWithHeartbeat } from "../../runtime/sleepWithHeartbeat.ts";
 import type { KubeApi } from "../KubeApi.ts";
-import { Candidacy, type Victory } from "./Candidacy.ts";
+import { Candidacy, type Acquisition } from "./Candidacy.ts";
 import type { ObservedLease } from "./decideElection.ts";
 import { ElectionLog } from "./ElectionLog.ts";
-import { type ElectionTiming, checkElectionTiming, defaultElectionTiming, pause } from "./electionTiming.ts";
+import { type ElectionTiming, checkElectionTiming, defaultElectionTiming } from "./electionTiming.ts";
 import type { Lease } from "./Lease.ts";
 import { LeaseClient } from "./LeaseClient.ts";
 import { observeLease } from "./observeLease.ts";
 import { watchLease } from "./watchLease.ts";
 import { Standby } from "./Standby.ts";
-import { Tenure } from "./Term.ts";
+import { Term } from "./Term.ts";
 import type { TermEnd } from "./TermEnd.ts";
 import { TermBackoff } from "./TermBackoff.ts";
 
@@ -55,7 +56,7 @@ interface LeaderElectorOptions {
  * Elects one leader through a Lease, by the rules of client-go's tools/leaderelection.
  *
  * What it guarantees: A candidate takes a Lease only if the Lease is free, its own, or unchanged for its duration by
- * this process's monotonic clock, so wall clocks may differ. The leader's work is told to stop before another
+ * this process's monotonic clock, so wall clocks may differ. The leader's signal aborts before another
  * candidate can consider the Lease expired. leaseTransitions grows by one with each change of holder. On a normal
  * shutdown, a leader releases the Lease after its work has settled, and only if it still holds it.
  *
@@ -81,10 +82,10 @@ export class LeaderElector {
   readonly #backoff: TermBackoff;
   readonly #changed = new Notifier();
   #observed: ObservedLease | undefined;
-  /** This process is a candidate only because nobody renewed the Lease. */
-  #standsIn = false;
+  /** True while this process is a candidate only because nobody renewed the Lease. */
+  #isFallback = false;
   #leadership: Leadership = { role: "unknown" };
-  #tenure: Tenure | undefined;
+  #term: Term | undefined;
 
   /** Throws a RangeError if the timing is invalid. */
   constructor(options: LeaderElectorOptions) {
@@ -121,7 +122,7 @@ export class LeaderElector {
       log: this.#log,
       timing: this.#timing,
       identity,
-      isCandidate: () => this.#standsIn || (this.#options.isCandidate?.() ?? true),
+      isCandidate: () => this.#isFallback || (this.#options.isCandidate?.() ?? true),
       observed: () => this.#observed,
       observe: (lease: Lease | undefined) => this.#observe(lease),
       changed: this.#changed,
@@ -130,15 +131,15 @@ export class LeaderElector {
     const standby = new Standby(shared);
     const candidacy = new Candidacy({ ...shared, create });
     for (;;) {
-      this.#standsIn = (await standby.run(signal)) === "unrenewed";
+      this.#isFallback = (await standby.run(signal)) === "unrenewed";
       // A standby's observation is up to a minute old, so a candidate needs a new one.
-      if (!this.#standsIn) this.#observed = undefined;
-      await this.#stand(candidacy, signal);
+      if (!this.#isFallback) this.#observed = undefined;
+      await this.#runAsCandidate(candidacy, signal);
     }
   }
 
   /** Watches the Lease and is a candidate until it no longer should be. */
-  async #stand(candidacy: Candidacy, signal: AbortSignal): Promise<void> {
+  async #runAsCandidate(candidacy: Candidacy, signal: AbortSignal): Promise<void> {
     const stop = new NestedAbort(signal);
     const onChange = (seen: Lease | undefined): void => this.#observe(seen);
     const watch = { ...this.#options, log: this.#log, timing: this.#timing, onChange };
@@ -156,34 +157,34 @@ export class LeaderElector {
 
   async #campaign(candidacy: Candidacy, signal: AbortSignal): Promise<void> {
     for (;;) {
-      const victory = await candidacy.run(signal);
-      if (!victory) return;
-      const end = await this.#serve(victory, signal);
+      const acquisition = await candidacy.run(signal);
+      if (!acquisition) return;
+      const end = await this.#runTerm(acquisition, signal);
       signal.throwIfAborted();
-      if (end.reason === "finished" || end.reason === "failed") await this.#backOff(victory, end, signal);
+      if (end.reason === "finished" || end.reason === "failed") await this.#backOff(acquisition, end, signal);
     }
   }
 
-  async #serve(victory: Victory, signal: AbortSignal): Promise<TermEnd> {
+  async #runTerm(acquisition: Acquisition, signal: AbortSignal): Promise<TermEnd> {
     const { clock, heartbeat } = this.#options;
-    const epoch = victory.lease.spec?.leaseTransitions ?? 0;
-    const tenure = new Tenure({
+    const epoch = acquisition.lease.spec?.leaseTransitions ?? 0;
+    const term = new Term({
       client: this.#client,
       clock,
       timing: this.#timing,
-      lease: victory.lease,
-      confirmedAt: victory.sentAt,
+      lease: acquisition.lease,
+      confirmedAt: acquisition.sentAt,
       lead: (inner) => this.#lead({ epoch }, inner),
       onFailure: (error) => this.#log.failed(error),
       onRecovery: () => this.#log.recovered(),
       heartbeat,
     });
-    this.#tenure = tenure;
-    const end = await tenure.run(signal);
-    this.#tenure = undefined;
+    this.#term = term;
+    const end = await term.run(signal);
+    this.#term = undefined;
     this.#log.ended(end, epoch);
     const released = end.reason === "asked" || end.reason === "finished" || end.reason === "failed";
-    if (released) await this.#release(tenure, epoch);
+    if (released) await this.#release(term, epoch);
     this.#follow();
     return end;
   }
@@ -194,18 +195,17 @@ export class LeaderElector {
     await this.#options.lead(term, signal);
   }
 
-  async #release(tenure: Tenure, epoch: number): Promise<void> {
+  async #release(term: Term, epoch: number): Promise<void> {
     try {
-      if (await tenure.release()) this.#log.released(epoch);
+      if (await term.release()) this.#log.released(epoch);
     } catch (error) {
       this.#log.failed(error);
     }
   }
 
-  async #backOff(victory: Victory, end: TermEnd, signal: AbortSignal): Promise<void> {
-    const { clock, heartbeat } = this.#options;
-    const delay = this.#backoff.delay(end, clock.monotonic() - victory.sentAt);
-    await pause(delay, { clock, timing: this.#timing, heartbeat }, signal);
+  async #backOff(acquisition: Acquisition, end: TermEnd, signal: AbortSignal): Promise<void> {
+    const delay = this.#backoff.delay(end, this.#options.clock.monotonic() - acquisition.sentAt);
+    await sleepWithHeartbeat(delay, this.#options, signal);
   }
 
   #observe(lease: Lease | undefined): void {
@@ -214,15 +214,11 @@ export class LeaderElector {
     this.#observed = observeLease(before, lease, this.#options.clock.monotonic());
     const holder = lease?.spec?.holderIdentity ?? "";
     const anotherLeads = holder !== "" && holder !== this.#options.identity;
-    if (anotherLeads && this.#observed.since !== before?.since) this.#standsIn = false;
+    if (anotherLeads && this.#observed.since !== before?.since) this.#isFallback = false;
     this.#changed.notify();
-    if (this.#tenure) this.#checkTenure(holder, this.#tenure);
-    else this.#follow();
-  }
-
-  /** The watch may lag behind this leader's own writes, so only the answer to a renewal ends a term. */
-  #checkTenure(holder: string, tenure: Tenure): void {
-    if (holder !== this.#options.identity) tenure.notify();
+    // The watch may lag behind this leader's own writes, so only the answer to a renewal ends a term.
+    if (!this.#term) this.#follow();
+    else if (holder !== this.#options.identity) this.#term.notify();
   }
 
   #follow(): void {

@@ -17,7 +17,7 @@ interface LeaseClaim {
  * An empty entry makes the server drop managedFields and stop tracking them (apimachinery, managedfields:
  * decodeLiveOrNew and skipNonApplied). They are half of a Lease's bytes, and every candidate receives every renewal.
  */
-const forgotten = [{}];
+const resetManagedFields = [{}];
 
 /**
  * The Lease as its holder writes it to acquire or renew it. leaseTransitions grows by one only if the holder changes,
@@ -29,7 +29,7 @@ export function heldLease(lease: Lease, claim: LeaseClaim): Lease {
   const time = microTime(claim.now);
   return {
     ...lease,
-    metadata: metadata.managedFields ? { ...metadata, managedFields: forgotten } : metadata,
+    metadata: metadata.managedFields ? { ...metadata, managedFields: resetManagedFields } : metadata,
     spec: {
       ...spec,
       holderIdentity: claim.identity,

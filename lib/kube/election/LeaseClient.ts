@@ -43,8 +43,8 @@ export class LeaseClient {
   }
 
   /**
-   * Acquires or renews the Lease. Without an answer in half of the time, it writes again but still waits for the first
-   * answer, which may be lost or only slow.
+   * Acquires or renews the Lease. If half of the deadline passes without an answer, it writes again. It still waits
+   * for the first answer, which may be lost or only slow.
    */
   async hold(lease: Lease, signal: AbortSignal): Promise<Lease> {
     const held = this.#held(lease);
@@ -79,7 +79,7 @@ export class LeaseClient {
     return this.#options.api.update(lease, { signal, deadline: this.#deadline });
   }
 
-  /** Based on the stored version if `held` took effect, otherwise on the version before. */
+  /** Renews the stored version if the first write took effect, and otherwise repeats that write. */
   async #updateAgain(held: Lease, signal: AbortSignal): Promise<Lease> {
     const stored = await this.get(signal);
     const tookEffect = stored && isDeepStrictEqual(stored.spec, held.spec);

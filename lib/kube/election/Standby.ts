@@ -3,6 +3,7 @@ import type { Clock } from "../../runtime/Clock.ts";
 import type { Heartbeat } from "../../runtime/Heartbeat.ts";
 import type { Notifier } from "../../runtime/Notifier.ts";
 import type { Random } from "../../runtime/Random.ts";
+import { sleepWithHeartbeat } from "../../runtime/sleepWithHeartbeat.ts";
 import { ApiError } from "../ApiError.ts";
 import type { ElectionLog } from "./ElectionLog.ts";
 import type { ElectionTiming } from "./electionTiming.ts";
@@ -41,10 +42,10 @@ interface Reading {
 }
 
 /**
- * What two checks show of the holder. It renews if its renewTime moved on by about the time between them. This compares
- * the holder's clock only with itself, so clocks may differ.
+ * Decides from two checks whether the holder renews the Lease: its renewTime must have advanced by about the time
+ * between them. This compares the holder's clock only with itself, so clocks may differ.
  */
-function judgeRenewals(
+function compareReadings(
   before: Reading,
   now: Reading,
   { leaseDuration }: ElectionTiming,
@@ -59,7 +60,8 @@ function judgeRenewals(
 
 /**
  * A process that is not a candidate. Instead of watching the Lease, it reads it once a minute. The start is random, so
- * that a fleet spreads its requests. If that leaves the renewals unclear, it reads again after leaseDuration.
+ * that a fleet spreads its requests. If a read does not show whether the holder renews, it reads again
+ * after leaseDuration.
  *
  * If the Lease did not change between two reads, no leader renews it and no candidate took it. This is noticed after at
  * most 75 s: up to a minute until the next check, plus 15 s for the second read. An edit of its metadata in those 15 s,
@@ -83,7 +85,7 @@ export class Standby {
     this.#last = undefined;
     let next = clock.monotonic() + random.next() * period;
     for (;;) {
-      await this.#wait(next, signal);
+      await this.#sleep(next - clock.monotonic(), signal);
       if (isCandidate()) return "chosen";
       if (await this.#isUnrenewed(signal)) return "unrenewed";
       next = Math.max(next + period, clock.monotonic(), this.#notBefore);
@@ -99,9 +101,9 @@ export class Standby {
     this.#last = { lease: first, askedAt, answeredAt: clock.monotonic() };
     observe(first);
     if (first.spec?.holderIdentity === identity) return true;
-    const verdict = before ? judgeRenewals(before, this.#last, timing) : "unclear";
+    const verdict = before ? compareReadings(before, this.#last, timing) : "unclear";
     if (verdict !== "unclear") return verdict === "unrenewed";
-    await this.#wait(clock.monotonic() + timing.leaseDuration, signal);
+    await this.#sleep(timing.leaseDuration, signal);
     if (isCandidate()) return false;
     const second = await this.#read(signal, true);
     return second !== undefined && second.metadata.resourceVersion === first.metadata.resourceVersion;
@@ -135,14 +137,9 @@ export class Standby {
     this.#options.log.failed(error);
   }
 
-  /** Waits until this monotonic time or until this process should be a candidate, and keeps the heartbeat going. */
-  async #wait(until: number, signal: AbortSignal): Promise<void> {
-    const { changed, clock, heartbeat, isCandidate, timing } = this.#options;
-    for (;;) {
-      heartbeat?.beat();
-      const left = until - clock.monotonic();
-      if (left <= 0 || isCandidate()) return;
-      await changed.wait(clock, Math.min(left, timing.leaseDuration), signal);
-    }
+  /** Sleeps, but only until this process should be a candidate. */
+  async #sleep(milliseconds: number, signal: AbortSignal): Promise<void> {
+    const { changed, isCandidate } = this.#options;
+    await sleepWithHeartbeat(milliseconds, this.#options, signal, { changed, isOver: isCandidate });
   }
 }

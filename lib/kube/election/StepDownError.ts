@@ -1,6 +1,6 @@
 import { OperationalError } from "../../runtime/OperationalError.ts";
 
-/** This candidate can't do the leader's work for now and should not try to lead for this long. */
+/** The leader's work throws this to release the Lease. The process does not try to lead again for `milliseconds`. */
 export class StepDownError extends OperationalError {
   override readonly name: string = "StepDownError";
   readonly milliseconds: number;

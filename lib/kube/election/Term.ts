@@ -9,7 +9,7 @@ import type { Lease } from "./Lease.ts";
 import type { LeaseClient } from "./LeaseClient.ts";
 import { type TermEnd, TermEndedError } from "./TermEnd.ts";
 
-type TenureVerdict =
+type Ownership =
   | { readonly kept: true; readonly lease: Lease }
   | { readonly kept: false; readonly reason: "missing" | "edited" }
   | { readonly kept: false; readonly reason: "taken"; readonly holder: string };
@@ -18,7 +18,7 @@ type TenureVerdict =
  * Whether the stored Lease still belongs to the term that began with `held`: same object, holder and
  * leaseTransitions. Other fields may have been edited; the next renewal restores them.
  */
-export function checkOwnership(stored: Lease | undefined, held: Lease): TenureVerdict {
+export function checkOwnership(stored: Lease | undefined, held: Lease): Ownership {
   if (!stored) return { kept: false, reason: "missing" };
   const holder = stored.spec?.holderIdentity ?? "";
   if (holder !== held.spec?.holderIdentity) return { kept: false, reason: "taken", holder };
@@ -27,7 +27,7 @@ export function checkOwnership(stored: Lease | undefined, held: Lease): TenureVe
   return sameObject && sameEpoch ? { kept: true, lease: stored } : { kept: false, reason: "edited" };
 }
 
-interface TenureOptions {
+interface TermOptions {
   readonly client: LeaseClient;
   readonly clock: Clock;
   readonly timing: ElectionTiming;
@@ -47,14 +47,14 @@ interface TenureOptions {
  * latest `renewDeadline` after the last confirmed renewal was *sent*. A process that was paused therefore finds its
  * term over when it wakes up.
  */
-export class Tenure {
-  readonly #options: TenureOptions;
-  readonly #look = new Notifier();
+export class Term {
+  readonly #options: TermOptions;
+  readonly #renewNow = new Notifier();
   #lease: Lease;
   #confirmedAt: number;
   #failing = false;
 
-  constructor(options: TenureOptions) {
+  constructor(options: TermOptions) {
     this.#options = options;
     this.#lease = options.lease;
     this.#confirmedAt = options.confirmedAt;
@@ -67,7 +67,7 @@ export class Tenure {
 
   /** Renews now, because another client may have changed the Lease. */
   notify(): void {
-    this.#look.notify();
+    this.#renewNow.notify();
   }
 
   /**
@@ -96,9 +96,9 @@ export class Tenure {
         return true;
       } catch (error) {
         if (!(error instanceof ApiError && error.status === 409)) throw error;
-        const verdict = checkOwnership(await this.#options.client.get(signal), this.#lease);
-        if (!verdict.kept) return false;
-        this.#lease = verdict.lease;
+        const ownership = checkOwnership(await this.#options.client.get(signal), this.#lease);
+        if (!ownership.kept) return false;
+        this.#lease = ownership.lease;
       }
     }
     return false;
@@ -144,7 +144,7 @@ export class Tenure {
     let next = this.#confirmedAt + timing.renewPeriod;
     try {
       for (;;) {
-        await this.#look.wait(clock, next - clock.monotonic(), work);
+        await this.#renewNow.wait(clock, next - clock.monotonic(), work);
         heartbeat?.beat();
         const sentAt = clock.monotonic();
         const lost = await this.#renewOnce(sentAt, work);
@@ -177,10 +177,10 @@ export class Tenure {
   /** The stored Lease is not the last one written: an answer was lost, or another client edited or took the Lease. */
   async #reread(work: AbortSignal): Promise<TermEnd | undefined> {
     try {
-      const verdict = checkOwnership(await this.#options.client.get(work), this.#lease);
-      if (!verdict.kept) return verdict;
-      this.#lease = verdict.lease;
-      this.#look.notify();
+      const ownership = checkOwnership(await this.#options.client.get(work), this.#lease);
+      if (!ownership.kept) return ownership;
+      this.#lease = ownership.lease;
+      this.#renewNow.notify();
     } catch (error) {
       if (work.aborted || !(error instanceof ApiError)) throw error;
       this.#fail(error);

@@ -6,7 +6,7 @@ import type { TermEnd } from "./TermEnd.ts";
 const retry = { initial: 1000, maximum: 15_000 };
 
 /** Milliseconds of leading after which the backoff starts over. */
-const goodTerm = 60_000;
+const stableTerm = 60_000;
 
 /** Delays a leader whose work ended or failed before it tries to lead again. */
 export class TermBackoff {
@@ -22,10 +22,10 @@ export class TermBackoff {
    * milliseconds.
    */
   delay(end: TermEnd, lasted: number): number {
-    if (lasted >= goodTerm) this.#failedTerms = 0;
+    if (lasted >= stableTerm) this.#failedTerms = 0;
     const delay = backoffDelay(retry, this.#failedTerms, this.#random);
     this.#failedTerms += 1;
-    const standsAside = end.reason === "failed" && end.error instanceof StepDownError;
-    return standsAside ? Math.max(delay, end.error.milliseconds) : delay;
+    const stepsDown = end.reason === "failed" && end.error instanceof StepDownError;
+    return stepsDown ? Math.max(delay, end.error.milliseconds) : delay;
   }
 }

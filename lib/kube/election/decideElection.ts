@@ -9,7 +9,7 @@ export interface ObservedLease {
 }
 
 /** A manually edited record may block candidates for at most this many lease durations. */
-const longestTerm = 3;
+const maxDurations = 3;
 
 export type ElectionDecision =
   | { readonly action: "wait"; readonly reason: "unseen" | "missing" }
@@ -23,7 +23,7 @@ export type ElectionDecision =
  */
 function protectedFor(lease: Lease, leaseDuration: number): number {
   const recorded = (lease.spec?.leaseDurationSeconds ?? 0) * 1000;
-  return Math.min(Math.max(recorded, leaseDuration), longestTerm * leaseDuration);
+  return Math.min(Math.max(recorded, leaseDuration), maxDurations * leaseDuration);
 }
 
 /**

@@ -1,6 +1,3 @@
-import type { Clock } from "../../runtime/Clock.ts";
-import type { Heartbeat } from "../../runtime/Heartbeat.ts";
-
 /** Durations of the election, in milliseconds. */
 export interface ElectionTiming {
   /** How long a record must stay unchanged before a candidate takes over. */
@@ -39,22 +36,4 @@ export function checkElectionTiming(timing: ElectionTiming): void {
   if (!(renewDeadline > renewPeriod)) throw new RangeError("renewDeadline must be above renewPeriod");
   if (!(leaseDuration >= 1000 && renewPeriod > 0 && retryPeriod > 0 && jitter >= 0))
     throw new RangeError("durations of the election must be positive, leaseDuration a second or more");
-}
-
-interface Pausing {
-  readonly clock: Clock;
-  readonly timing: ElectionTiming;
-  readonly heartbeat: Heartbeat | undefined;
-}
-
-/** Sleeps in steps of leaseDuration, so that the heartbeat continues during a long pause. */
-export async function pause(
-  milliseconds: number,
-  { clock, heartbeat, timing }: Pausing,
-  signal: AbortSignal,
-): Promise<void> {
-  for (let left = milliseconds; left > 0; left -= timing.leaseDuration) {
-    await clock.sleep(Math.min(left, timing.leaseDuration), signal);
-    heartbeat?.beat();
-  }
 }

@@ -17,8 +17,8 @@ interface WatchLeaseOptions {
   readonly onChange: (lease: Lease | undefined) => void;
 }
 
-/** Milliseconds that a watch of the Lease lasts: each renewal proves that it works. */
-const watchTerm = 3_600_000;
+/** Milliseconds that a watch of the Lease lasts. It can be long, because each renewal shows that the watch works. */
+const watchLifetime = 3_600_000;
 
 /** After this many lease durations without an event, the leader is gone or the watch is dead: reopen it. */
 const longestSilence = 2;
@@ -32,7 +32,7 @@ export async function watchLease(options: WatchLeaseOptions, signal: AbortSignal
     random,
     collection: { apiVersion: "coordination.k8s.io/v1", kind: "Lease", ...lease },
     maxAge: longestSilence * timing.leaseDuration,
-    watchDuration: () => watchTerm,
+    watchDuration: () => watchLifetime,
     maxSilence: longestSilence * timing.leaseDuration,
     relistOnFailure: true,
     onChange: () => onChange([...reflector.items().values()][0]),

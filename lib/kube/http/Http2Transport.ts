@@ -104,7 +104,7 @@ export class Http2Transport implements Transport {
     const answered = new AbortController();
     const either = AbortSignal.any([answered.signal, this.#ended.signal]);
     try {
-      // Also called with an error: a session that closes in good order cancels its pings, and goes on until its last
+      // Also called with an error: a session that closes gracefully cancels its pings, and continues until its last
       // request has ended. A lost ping calls nothing.
       this.#session.ping(() => answered.abort());
       await this.#clock.sleep(pingTimeout, either);

@@ -29,7 +29,7 @@ const openDeadline = 10_000;
 /** Milliseconds without a good answer after which another connection is tried. */
 const longestWait = 30_000;
 
-/** Milliseconds before a connection is given up for its answers, because a new one may not help. */
+/** Minimum age in milliseconds of a connection that is replaced for its errors, because a new one may not help. */
 const shortestUse = 60_000;
 
 /** How often a refused request is sent again: at once at first, then with pauses from 50 ms to 1.6 s. */
@@ -42,7 +42,7 @@ const mostResends = 8;
  * opens on demand, and again after it died or the TLS options changed. Calls in flight finish on the old connection.
  *
  * After 30 s with nothing but 429, 5xx or no answer, it opens another one, at most once a minute: behind a load
- * balancer, the other API servers may be healthy. client-go stays with the sick one (kubernetes#48610).
+ * balancer, the other API servers may be healthy. client-go stays with the unhealthy one (kubernetes#48610).
  */
 export class KubeTransport {
   readonly #server: URL;
@@ -77,7 +77,7 @@ export class KubeTransport {
     const line = this.#lineFor(tls);
     const transport = await aborting(line.opening, signal);
     const waitingSince = Math.min(line.waitingSince, this.#clock.monotonic());
-    // A sick server may still open watches that stay silent, so these prove nothing.
+    // An unhealthy server may still open watches that stay silent, so these prove nothing.
     const isWatch = /[?&]watch=/.test(request.path);
     if (!isWatch) line.waitingSince = waitingSince;
     const response = await transport.send(request, signal);

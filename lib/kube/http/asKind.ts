@@ -5,7 +5,7 @@ import type { KubeObject } from "../KubeObject.ts";
 
 /**
  * Sets the apiVersion and kind that were asked for: items of a list have none, and partial metadata comes as
- * PartialObjectMetadata. Throws an ApiError if it is no object of Kubernetes: a gateway may answer with any JSON.
+ * PartialObjectMetadata. Throws an ApiError if it is not a Kubernetes object: a gateway may answer with any JSON.
  */
 export function asKind(
   object: unknown,
@@ -21,7 +21,7 @@ export function asKind(
   return known.kind === kind && known.apiVersion === apiVersion ? known : { ...known, apiVersion, kind };
 }
 
-/** Whether the collection of a name or namespace holds this object. A server that is not trusted may send others. */
+/** True if the object matches the collection's name and namespace. An untrusted server may send other objects. */
 export function isWanted(
   { metadata }: KubeObject,
   { name, namespace }: Pick<Collection, "name" | "namespace">,

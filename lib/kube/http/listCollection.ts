@@ -21,7 +21,7 @@ interface ListAnswer {
   readonly items: readonly unknown[] | null;
 }
 
-/** Throws an ApiError if it is no list: a gateway, or another cluster's API server, may answer with any JSON. */
+/** Throws an ApiError if the answer is not a list: a gateway, or another cluster's API server, may answer with any JSON. */
 function asList(answer: unknown): ListAnswer {
   const { metadata, items } = readRecord(answer) ?? {};
   const { resourceVersion, continue: token = "" } = readRecord(metadata) ?? {};
@@ -38,7 +38,7 @@ interface Position {
   readonly limit: number;
 }
 
-/** Objects that are asked for at a time. */
+/** Objects per page. */
 const pageSize = 500;
 
 /** Factor by which the page size shrinks when a page is too large. */

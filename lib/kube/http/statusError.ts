@@ -2,7 +2,7 @@ import type { V1Status, V1StatusCause, V1StatusDetails } from "@kubernetes/clien
 import { DeadlineError } from "../../runtime/withDeadline.ts";
 import { ApiError, type TransportReason } from "../ApiError.ts";
 
-/** A proxy may answer with any JSON, so no field has the type of V1Status for certain. */
+/** A proxy may answer with any JSON, so the fields may not have the types of V1Status. */
 type Status = { readonly [Field in keyof V1Status]?: unknown } & {
   readonly details?: { readonly [Field in keyof V1StatusDetails]?: unknown };
 };
@@ -24,7 +24,7 @@ const plainReasons: Readonly<Record<number, string>> = {
   504: "Timeout",
 };
 
-/** Seconds. A gateway may name an hour for a minute's maintenance, and nothing would be seen meanwhile. */
+/** The longest Retry-After in seconds. A gateway may ask for an hour during a minute of maintenance. */
 const longestRetryAfter = 60;
 
 /** Characters of an unknown answer in the message. */
@@ -32,7 +32,7 @@ const maxQuote = 200;
 
 /**
  * The ApiError for a refusal: from the Status object if there is one (meta/v1 Status), otherwise from the HTTP
- * status. Retry-After in seconds takes precedence over retryAfterSeconds; a date is ignored, and a minute is the most.
+ * status. Retry-After in seconds takes precedence over retryAfterSeconds; a date is ignored, and the limit is a minute.
  */
 export function statusError(httpStatus: number, body: string, retryAfterHeader?: unknown): ApiError {
   const { message, reason, details, code } = parseStatus(body);

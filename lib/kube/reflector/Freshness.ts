@@ -7,10 +7,10 @@ const lateness = 1_000;
 export class Freshness {
   readonly #clock: Clock;
   readonly #maxAge: number;
-  #provenAt: number | undefined;
-  #uncertain = false;
+  #confirmedAt: number | undefined;
+  #failing = false;
 
-  /** `maxAge` in milliseconds: an event does not prove content that is older. */
+  /** `maxAge` in milliseconds: an event does not confirm content that is older. */
   constructor(clock: Clock, maxAge: number) {
     this.#clock = clock;
     this.#maxAge = maxAge;
@@ -18,44 +18,44 @@ export class Freshness {
 
   /** False until the first list. */
   known(): boolean {
-    return this.#provenAt !== undefined;
+    return this.#confirmedAt !== undefined;
   }
 
-  /** Milliseconds since the content was last proven to be current; infinite before the first list. */
+  /** Milliseconds since the content was last confirmed to be current; infinite before the first list. */
   age(): number {
-    return this.#provenAt === undefined ? Infinity : this.#clock.monotonic() - this.#provenAt;
+    return this.#confirmedAt === undefined ? Infinity : this.#clock.monotonic() - this.#confirmedAt;
   }
 
   /** True from a failure until a watch completes normally. */
-  uncertain(): boolean {
-    return this.#uncertain;
+  failing(): boolean {
+    return this.#failing;
   }
 
   /** A list that was requested at this time succeeded. */
   listed(at: number): void {
-    this.#provenAt = at;
+    this.#confirmedAt = at;
   }
 
   /**
    * An event arrived. After a failure or a long silence, it may be the first of many missed ones, and then does not
-   * prove that the content is current.
+   * confirm that the content is current.
    */
   eventSeen(): void {
-    if (!this.#uncertain && this.age() <= this.#maxAge + lateness) this.#provenAt = this.#clock.monotonic();
+    if (!this.#failing && this.age() <= this.#maxAge + lateness) this.#confirmedAt = this.#clock.monotonic();
   }
 
   /** A watch ran for its full duration, so the server had nothing more to send. Returns true if this ends a failure. */
   watchCompleted(): boolean {
-    const recovered = this.#uncertain;
-    this.#provenAt = this.#clock.monotonic();
-    this.#uncertain = false;
+    const recovered = this.#failing;
+    this.#confirmedAt = this.#clock.monotonic();
+    this.#failing = false;
     return recovered;
   }
 
   /** Records a failure. Returns true if it is the first one. */
   failed(): boolean {
-    const first = !this.#uncertain;
-    this.#uncertain = true;
+    const first = !this.#failing;
+    this.#failing = true;
     return first;
   }
 }

@@ -2,6 +2,7 @@ import { backoffDelay } from "../../runtime/backoffDelay.ts";
 import type { Clock } from "../../runtime/Clock.ts";
 import type { Heartbeat } from "../../runtime/Heartbeat.ts";
 import type { Random } from "../../runtime/Random.ts";
+import { sleepWithHeartbeat } from "../../runtime/sleepWithHeartbeat.ts";
 import { ApiError } from "../ApiError.ts";
 import type { Collection, KubeApi, KubeList, WatchEnd, WatchEvent } from "../KubeApi.ts";
 import { compareResourceVersions, type KubeObject, objectKey } from "../KubeObject.ts";
@@ -19,8 +20,7 @@ export interface ReflectorOptions {
   /** Milliseconds, at least 5,000: the maximum age of the content while the API works, and the duration of a watch. */
   readonly maxAge: number;
   /**
-   * Duration of the next watch in milliseconds, if something other than its end proves that the content is current.
-   * `age()` then grows with it.
+   * Duration of the next watch in milliseconds, for callers that don't rely on `age()`, which grows with it.
    */
   readonly watchDuration?: () => number;
   /**
@@ -45,10 +45,8 @@ export interface ReflectorOptions {
   readonly heartbeat?: Heartbeat;
 }
 
-const pauseSlice = 5_000;
-
-/** Milliseconds for which a list is rejected if it is older than what was already seen. */
-const disbelief = 60_000;
+/** Milliseconds for which a list that is older than the cache is rejected. */
+const staleListTimeout = 60_000;
 
 /** Seconds that the first watch after a failure lasts, so that recovery is confirmed soon even if nothing changes. */
 const probeSeconds = 5;
@@ -62,22 +60,22 @@ const drift = 0.1;
 /**
  * Keeps a collection in memory: one list, then watches that resume where the list ended.
  *
- * - An error never changes the content; `age()` tells how stale it may be.
+ * - An error never changes the content; `age()` says how stale it may be.
  * - Lists request the latest state, not the server's watch cache (`resourceVersion=0`). A server that lags behind
  *   could replace newer content with older, and `age()` would be a guess. Lists are rare: at the start, and if a
  *   watch can't resume.
- * - A list that is older than what was already seen counts as a failure, since the server lags behind. After 60 s, it
+ * - A list that is older than the cache counts as a failure, since the server lags behind. After 60 s, it
  *   is accepted: etcd was restored from a backup.
  * - After a failure, a list of one object shows the server's version. If it is older than ours, etcd was restored from a
- *   backup, and the content is listed again: a watch from a later version stays open in silence (seen on 1.37). If
- *   only the kind's conversion webhook is missing, the watch is tried all the same, as it may work, and the version is
- *   checked before the next one.
+ *   backup, and the content is listed again: a watch from a future version stays open without events (seen on 1.37).
+ *   If that list fails only because the kind's conversion webhook is down, the watch may still work. It is tried, and
+ *   the version is checked before the next one.
  * - A watch lasts maxAge. If the server ends it on time, it was alive and had nothing more to send. An unchanged
  *   collection of any size therefore costs one request per maxAge, and `age()` exceeds maxAge only by the time it
  *   takes to open the next watch. Bookmarks are not enough: a server sends one only if the resource has changed
  *   somewhere since the watch began (seen on 1.37; cache_watcher.go, `process`).
  * - Failures are retried after 1 s, doubling up to 30 s with jitter, or after Retry-After if that is longer.
- * - With `watchDuration` or `maxSilence`, a watch lasts longer than maxAge, and the caller or its events prove the
+ * - With `watchDuration` or `maxSilence`, a watch lasts longer than maxAge, and only its events confirm the
  *   content.
  */
 export class Reflector<T extends KubeObject> {
@@ -91,8 +89,8 @@ export class Reflector<T extends KubeObject> {
   #failure: ApiError | undefined;
   #attempt = 0;
   readonly #pageDeadline = new PageDeadline();
-  /** The server could not tell its version before the last watch. */
-  #unchecked = false;
+  /** True if the server's version could not be checked before the last watch. */
+  #versionUnchecked = false;
   /** Keys seen so far in a watch that starts by replaying the current state. */
   #replayed: Set<string> | undefined;
 
@@ -112,9 +110,9 @@ export class Reflector<T extends KubeObject> {
   }
 
   /**
-   * Milliseconds since the content was last proven to match the API. A list proves it, and so does a watch that the
-   * server ended on time. An event or a bookmark proves it only if nothing has failed and the last proof is no older
-   * than maxAge. Infinite before the first list.
+   * Milliseconds since the content was last confirmed to match the API. A list confirms it, and so does a watch that the
+   * server ended on time. An event or a bookmark confirms it only if nothing has failed and the last
+   * confirmation is no older than maxAge. Infinite before the first list.
    */
   age(): number {
     return this.#freshness.age();
@@ -134,7 +132,7 @@ export class Reflector<T extends KubeObject> {
       if (after.failure) this.#fail(after.failure);
       if (after.next === "list" || (after.pause && this.#options.relistOnFailure))
         this.#resourceVersion = undefined;
-      if (after.pause) await this.#pause(after.failure, signal);
+      if (after.pause) await this.#backOff(after.failure, signal);
     }
   }
 
@@ -142,10 +140,10 @@ export class Reflector<T extends KubeObject> {
     const known = this.#resourceVersion;
     if (known === undefined) {
       const failure = await this.#list(signal);
-      // A small collection needs no more time: there, the answer is lost.
+      // More time does not help a small collection: a timeout means that the answer was lost.
       if (failure?.reason === "Timeout" && !this.#options.relistOnFailure) this.#pageDeadline.extend();
       if (failure) return { next: "list", pause: true, failure };
-    } else if (this.#freshness.uncertain() || this.#unchecked) {
+    } else if (this.#freshness.failing() || this.#versionUnchecked) {
       const restored = await this.#checkVersion(known, signal);
       if (restored) return restored;
     }
@@ -176,23 +174,28 @@ export class Reflector<T extends KubeObject> {
     }
   }
 
-  /** Undefined if a watch can resume at this version, or nothing but the watch itself can tell. */
+  /** Undefined if a watch should be tried at this version. */
   async #checkVersion(known: string, signal: AbortSignal): Promise<AfterWatch | undefined> {
     const { api, collection } = this.#options;
     // With a selector, a server without a watch cache reads until an object matches.
     const { labelSelector: _selector, ...whole } = collection;
     try {
       const { resourceVersion } = await api.list(whole, { signal, metadataOnly: true, limit: 1 });
-      this.#unchecked = false;
+      this.#versionUnchecked = false;
       const isOlder = (compareResourceVersions(resourceVersion, known) ?? 0) < 0;
       return isOlder ? { next: "list", pause: false } : undefined;
     } catch (error) {
       signal.throwIfAborted();
       if (!(error instanceof ApiError)) throw error;
-      // This Status has neither a reason nor causes: only its text tells it from other failures.
-      this.#unchecked = error.status === 500 && error.message.includes("conversion webhook for");
-      if (this.#unchecked) return undefined;
-      return planAfterWatch({ end: { reason: "failed", error }, heard: false, listed: false, aged: false });
+      // This Status has neither a reason nor causes: only its text distinguishes it from other failures.
+      this.#versionUnchecked = error.status === 500 && error.message.includes("conversion webhook for");
+      if (this.#versionUnchecked) return undefined;
+      return planAfterWatch({
+        end: { reason: "failed", error },
+        responded: false,
+        listed: false,
+        aged: false,
+      });
     }
   }
 
@@ -201,40 +204,40 @@ export class Reflector<T extends KubeObject> {
     const older = (compareResourceVersions(resourceVersion, this.#newest) ?? 0) < 0;
     if (!older && !this.#cache.isBehind(items)) this.#behindSince = undefined;
     else this.#behindSince ??= now;
-    return this.#behindSince !== undefined && now - this.#behindSince < disbelief;
+    return this.#behindSince !== undefined && now - this.#behindSince < staleListTimeout;
   }
 
   async #watch(resourceVersion: string, listed: boolean, signal: AbortSignal): Promise<AfterWatch> {
     const { api, clock, collection, metadataOnly = false } = this.#options;
-    const timeoutSeconds = this.#freshness.uncertain() ? probeSeconds : this.#durationSeconds();
+    const timeoutSeconds = this.#freshness.failing() ? probeSeconds : this.#durationSeconds();
     const maxSilence = Math.min(timeoutSeconds * 1_000 + lateness, this.#options.maxSilence ?? Infinity);
     const options = { resourceVersion, timeoutSeconds, maxSilence, metadataOnly, signal };
     this.#replayed = resourceVersion === "" ? new Set() : undefined;
-    const fullTerm = clock.monotonic() + timeoutSeconds * 1_000 * (1 - drift) - lateness;
-    let heard = false;
+    const expectedEnd = clock.monotonic() + timeoutSeconds * 1_000 * (1 - drift) - lateness;
+    let responded = false;
     for await (const event of api.watch<T>(collection, options)) {
       if (event.type === "ENDED") {
-        const whole = event.end.reason === "closed" && clock.monotonic() >= fullTerm;
-        if (whole) this.#prove();
-        return this.#ended(event.end, heard || whole, listed, signal);
+        const onTime = event.end.reason === "closed" && clock.monotonic() >= expectedEnd;
+        if (onTime) this.#onWatchCompleted();
+        return this.#ended(event.end, responded || onTime, listed, signal);
       }
-      heard = true;
-      this.#take(event);
-      this.#hear();
+      responded = true;
+      this.#apply(event);
+      this.#onResponse();
     }
     signal.throwIfAborted();
     throw new Error("a watch ended without a reason");
   }
 
-  #ended(end: WatchEnd, heard: boolean, listed: boolean, signal: AbortSignal): AfterWatch {
+  #ended(end: WatchEnd, responded: boolean, listed: boolean, signal: AbortSignal): AfterWatch {
     if (end.reason === "aborted") {
       signal.throwIfAborted();
       throw new Error("a watch was aborted unexpectedly");
     }
-    const pulseless =
-      end.reason === "silent" && this.#options.maxSilence !== undefined && !this.#freshness.uncertain();
-    if (pulseless) return { next: "watch", pause: false };
-    return planAfterWatch({ end, heard, listed, aged: this.age() >= this.#options.maxAge });
+    const isStalled =
+      end.reason === "silent" && this.#options.maxSilence !== undefined && !this.#freshness.failing();
+    if (isStalled) return { next: "watch", pause: false };
+    return planAfterWatch({ end, responded, listed, aged: this.age() >= this.#options.maxAge });
   }
 
   #durationSeconds(): number {
@@ -244,21 +247,20 @@ export class Reflector<T extends KubeObject> {
     return Math.max(probeSeconds, Math.floor(milliseconds / 1_000));
   }
 
-  /** The API responds. */
-  #hear(): void {
+  #onResponse(): void {
     this.#options.heartbeat?.beat();
     this.#attempt = 0;
     this.#freshness.eventSeen();
   }
 
   /** The server ended a watch on time. */
-  #prove(): void {
-    this.#hear();
+  #onWatchCompleted(): void {
+    this.#onResponse();
     this.#failure = undefined;
     if (this.#freshness.watchCompleted()) this.#options.onRecovery?.();
   }
 
-  #take(event: Exclude<WatchEvent<T>, { readonly type: "ENDED" }>): void {
+  #apply(event: Exclude<WatchEvent<T>, { readonly type: "ENDED" }>): void {
     if (event.type === "BOOKMARK") {
       this.#resourceVersion = event.resourceVersion;
       this.#newest = event.resourceVersion;
@@ -285,15 +287,11 @@ export class Reflector<T extends KubeObject> {
     if (this.#freshness.failed()) this.#options.onFailure?.(error);
   }
 
-  async #pause(failure: ApiError | undefined, signal: AbortSignal): Promise<void> {
-    const { clock, heartbeat, random } = this.#options;
+  async #backOff(failure: ApiError | undefined, signal: AbortSignal): Promise<void> {
+    const { random } = this.#options;
     const delay = backoffDelay(this.#pageDeadline.retryPolicy(failure), this.#attempt, random);
     this.#attempt += 1;
-    const until = clock.monotonic() + Math.max(delay, failure?.retryAfter ?? 0);
-    for (let left = until - clock.monotonic(); left > 0; left = until - clock.monotonic()) {
-      await clock.sleep(Math.min(left, pauseSlice), signal);
-      heartbeat?.beat();
-    }
+    await sleepWithHeartbeat(Math.max(delay, failure?.retryAfter ?? 0), this.#options, signal);
   }
 }
 

@@ -12,7 +12,7 @@ import type { Random } from "../../runtime/Random.ts";
 export interface Watch {
   readonly collection: Collection;
   readonly metadataOnly?: boolean;
-  /** Renewed once an hour instead of each `maxAge`. It delivers changes at once, but its age says nothing. */
+  /** Renewed once an hour instead of each `maxAge`. It delivers changes at once, but its age is meaningless. */
   readonly longLived?: boolean;
 }
 
@@ -46,14 +46,14 @@ export interface ReflectorSetOptions {
   readonly random: Random;
   /** See ReflectorOptions. */
   readonly maxAge: number;
-  /** The content or the state of a cache changed. For content, `previousAge` is its age before, if the watch has one. */
+  /** Called when a cache's content or errors change. `previousAge` is given for new content, unless it is `longLived`. */
   readonly onChange: (previousAge?: number) => void;
   /** Called once when the watches of a kind start to fail, and once when all work again. */
   readonly onFailure: (collection: Collection, error: ApiError) => void;
   readonly onRecovery?: (collection: Collection) => void;
 }
 
-/** A connection carries only so many watches: 100 by default (kube-apiserver, --http2-max-streams-per-connection). */
+/** A connection carries a limited number of watches: 100 by default (kube-apiserver, --http2-max-streams-per-connection). */
 const mostNamespaces = 32;
 
 /** The collection in each of these namespaces, or once for the whole cluster if they are too many. */
@@ -66,7 +66,7 @@ export function inNamespaces(collection: Collection, namespaces: readonly string
 
 const hour = 3_600_000;
 
-/** Maximum milliseconds between two failures of a series: the longest backoff, and a request that times out. */
+/** Maximum milliseconds between two failures of a streak: the longest backoff plus a request that times out. */
 const longestGap = 45_000;
 
 /**
@@ -103,7 +103,10 @@ export class ReflectorSet {
     return member;
   }
 
-  /** Stops the watches that nobody asked for since the last call, unless their successors are not ready to `replace` them. */
+  /**
+   * Stops the watches that `get` was not asked for since the last call. Pass false to keep them until their
+   * replacements have synced.
+   */
   prune(replace = true): void {
     for (const [key, { stop }] of this.#members) {
       if (!replace || this.#wanted.has(key)) continue;
@@ -139,7 +142,7 @@ export class ReflectorSet {
   }
 
   /** True if another watch of the same kind fails. */
-  #failsBeside(member: Cache): boolean {
+  #isKindFailing(member: Cache): boolean {
     const { kind } = member.watch.collection;
     return this.caches().some(
       (other) =>
@@ -176,11 +179,11 @@ export class ReflectorSet {
         onChange();
       },
       onFailure: (error) => {
-        if (!this.#failsBeside(member)) onFailure(collection, error);
+        if (!this.#isKindFailing(member)) onFailure(collection, error);
       },
       onRecovery: () => {
         member.errorStreak = undefined;
-        if (!this.#failsBeside(member)) onRecovery?.(collection);
+        if (!this.#isKindFailing(member)) onRecovery?.(collection);
         onChange();
       },
     });

@@ -133,7 +133,7 @@ describe("Discovery on a real API server", { skip: control.skip }, () => {
       node("d", { namespace: away }),
       slice("d", [endpoint("10.0.0.4", { pod: "d-0" })], { namespace: away }),
     );
-    const role = `${control.prefix}-blind`;
+    const role = `${control.prefix}-confined`;
     const resources = "stellarnodes.stellar.org,endpointslices.discovery.k8s.io";
     await control.kubectl([
       "create",
@@ -150,18 +150,18 @@ describe("Discovery on a real API server", { skip: control.skip }, () => {
       `--serviceaccount=${away}:default`,
     ]);
     const token = (await control.kubectl(["create", "token", "default", "-n", away])).trim();
-    const blindApi = new HttpKubeApi({ connection: control.connection(token), clock: systemClock });
+    const confinedApi = new HttpKubeApi({ connection: control.connection(token), clock: systemClock });
     const pod = { namespace: away, name: "d-0", uid: "uid", ip: "10.0.0.4" };
-    const blind = new RunningDiscovery(blindApi, systemClock, { pod });
+    const confined = new RunningDiscovery(confinedApi, systemClock, { pod });
     try {
-      await eventually("it has a picture", longPatience, () => blind.peers());
-      assert.deepEqual(blind.peers(), ["d@10.0.0.4:11625"]);
-      assert.equal(blind.discovery.status().namespaces?.counted, "own");
-      assert.equal(blind.failing.get("Namespace"), true);
+      await eventually("it has a view", longPatience, () => confined.peers());
+      assert.deepEqual(confined.peers(), ["d@10.0.0.4:11625"]);
+      assert.equal(confined.discovery.status().namespaces?.counted, "own");
+      assert.equal(confined.failing.get("Namespace"), true);
       await shows("d@10.0.0.4:11625", "a@10.0.0.1:11625", "b-0@10.0.0.2:11625");
     } finally {
-      await blind.stop();
-      blindApi.close();
+      await confined.stop();
+      confinedApi.close();
       await control.kubectl(["delete", "clusterrolebinding", role]);
       await control.kubectl(["delete", "clusterrole", role]);
     }

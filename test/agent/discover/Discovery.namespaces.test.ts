@@ -85,7 +85,7 @@ describe("Discovery of enabled namespaces", () => {
     assert.deepEqual(scene.omitted(), ["far/b namespace-not-enabled"]);
   });
 
-  it("updates the picture at once when a namespace is enabled or disabled", async (t) => {
+  it("updates the view at once when a namespace is enabled or disabled", async (t) => {
     const scene = new Scene(t);
     await scene.clock.advance(1_000);
     scene.api.put(namespace("far", "enabled"));
@@ -127,7 +127,7 @@ describe("Discovery of enabled namespaces", () => {
 });
 
 describe("Discovery without access to namespaces", () => {
-  it("has no picture until they are known, and reports the failure", async (t) => {
+  it("has no view until they are known, and reports the failure", async (t) => {
     const scene = new Scene(t, {}, (api) => api.trouble("Namespace", down));
     await scene.clock.advance(10 * minute);
     assert.equal(scene.running.discovery.current(), undefined);
@@ -197,7 +197,7 @@ describe("Discovery without access to namespaces", () => {
       scene.api.trouble("Namespace", new ApiError({ status, reason: "Failed", message: `status ${status}` }));
       await scene.clock.advance(2 * minute);
       assert.equal(scene.names(), "b,a", `status ${status}`);
-      assert.ok(scene.running.discovery.age() <= 30_000, "the picture's age is not that of namespaces");
+      assert.ok(scene.running.discovery.age() <= 30_000, "the view's age is not that of namespaces");
     }
     assert.deepEqual(scene.running.levels("discovery.failed"), ["info"]);
   });

@@ -37,7 +37,7 @@ describe("Discovery of load balancers", () => {
     assert.deepEqual([running.peers(), requests()], [["a@10.0.0.1:11625"], 2]);
   });
 
-  it("keeps a first picture back until they are known, so that no validator leaves the list", async (t) => {
+  it("keeps a first view back until they are known, so that no validator leaves the list", async (t) => {
     const { api, clock, running } = open(t);
     api.put(node("a", { advertise: "external" }));
     api.trouble("Service", new ApiError({ status: 503, reason: "ServiceUnavailable", message: "not now" }));

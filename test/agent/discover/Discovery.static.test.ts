@@ -38,10 +38,10 @@ async function start(
   const own = staticPeers().parse(variable) ?? [];
   const running = new RunningDiscovery(api, clock, { staticPeers: own, ...settings });
   t.after(() => running.stop());
-  const picture = running.discovery;
+  const view = running.discovery;
   const mounted = { current: () => undefined };
   const selection = new PeerSelection({
-    view: picture,
+    view: view,
     mounted,
     staticPeers: own,
     clock,
@@ -52,7 +52,7 @@ async function start(
     await clock.advance(milliseconds);
     const peers = selection.choose()?.peers;
     assert.deepEqual(
-      picture.current()?.peers,
+      view.current()?.peers,
       peers?.filter((peer) => !isNamed(peer)),
     );
     return peers?.map(({ peerString }) => peerString);
@@ -62,7 +62,7 @@ async function start(
 }
 
 describe("the chart's static peers", () => {
-  it("replace the variable from the first picture on", async (t) => {
+  it("replace the variable from the first view on", async (t) => {
     const { after, running } = await start(t, (api) => api.put(chart(first)));
     assert.deepEqual(await after(1_000), [first]);
     assert.deepEqual(running.levels("discovery.changed"), []);

@@ -47,7 +47,7 @@ function start(
 }
 
 describe("Discovery", () => {
-  it("has no picture and an infinite age until both collections are complete", async (t) => {
+  it("has no view and an infinite age until both collections are complete", async (t) => {
     const { clock, api, running } = start(t, {}, (api) => api.trouble("EndpointSlice", failure(503)));
     await clock.advance(5_000);
     assert.equal(running.discovery.current(), undefined);
@@ -82,16 +82,16 @@ describe("Discovery", () => {
     assert.equal(running.discovery.hash(), made());
   });
 
-  it("updates the picture only if the API shows a change", async (t) => {
+  it("updates the view only if the API shows a change", async (t) => {
     const { clock, api, running } = start(t);
     await clock.advance(1_000);
-    const { pictures } = running;
+    const { views } = running;
     await clock.advance(600_000);
-    assert.equal(running.pictures, pictures);
+    assert.equal(running.views, views);
     assert.ok(running.discovery.age() <= 31_000);
     api.put(...validator("c", "10.0.0.3"));
     await clock.advance(1_000);
-    assert.ok(running.pictures > pictures);
+    assert.ok(running.views > views);
     assert.equal(running.peers()?.length, 3);
   });
 
@@ -163,7 +163,7 @@ describe("Discovery", () => {
     assert.ok(api.calls.length - before <= 20, `${api.calls.length - before} requests in 300 s`);
   });
 
-  it("keeps the picture of a silent watch, lets it grow old, and logs that once", async (t) => {
+  it("keeps the view of a silent watch, lets it grow old, and logs that once", async (t) => {
     const { clock, api, running } = start(t);
     await clock.advance(1_000);
     api.trouble("EndpointSlice", "silent");
@@ -241,7 +241,7 @@ describe("Discovery with source auto", () => {
     assert.deepEqual(running.discovery.status().failures, {});
   });
 
-  it("has a first picture although no watch can be opened", async (t) => {
+  it("has a first view although no watch can be opened", async (t) => {
     const { clock, running } = start(t, {}, (api) => {
       const error = failure(503);
       api.watch = async function* () {
@@ -281,7 +281,7 @@ describe("Discovery with source auto", () => {
     assert.ok(api.calls.length - before <= 30, `${api.calls.length - before} requests in 300 s`);
   });
 
-  it("keeps the picture if the CRD disappears for less than a minute", async (t) => {
+  it("keeps the view if the CRD disappears for less than a minute", async (t) => {
     const { clock, api, running } = start(t);
     await clock.advance(1_000);
     api.trouble("StellarNode", failure(404));
@@ -313,7 +313,7 @@ describe("Discovery with source auto", () => {
     assert.ok(running.discovery.age() > 600_000);
   });
 
-  it("has no picture while it can't tell which validators are suspended", async (t) => {
+  it("has no view while it can't tell which validators are suspended", async (t) => {
     for (const status of [403, 500, 0]) {
       const { clock, running } = start(t, {}, (api) => api.trouble("StellarNode", failure(status)));
       await clock.advance(120_000);

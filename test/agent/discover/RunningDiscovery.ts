@@ -12,8 +12,8 @@ export class RunningDiscovery {
   readonly lines: (LogFields & { readonly level: string })[] = [];
   readonly failing = new Map<string, boolean>();
   changes = 0;
-  /** The number of pictures built. */
-  pictures = 0;
+  /** The number of views built. */
+  views = 0;
   readonly #stop = new AbortController();
   readonly #done: Promise<unknown>;
 
@@ -48,7 +48,7 @@ export class RunningDiscovery {
       },
       metrics: {
         viewUpdated: () => {
-          this.pictures += 1;
+          this.views += 1;
         },
         aged: () => undefined,
         changed: () => undefined,
@@ -63,7 +63,7 @@ export class RunningDiscovery {
     });
   }
 
-  /** `name@ip:port` of each peer; undefined without a picture. */
+  /** `name@ip:port` of each peer; undefined without a view. */
   peers(): readonly string[] | undefined {
     return this.discovery.current()?.peers.map((peer) => `${peer.name}@${peer.peerString}`);
   }

@@ -29,7 +29,7 @@ describe(`${swaps} swaps of the mounted directory, 1 to 20 ms apart`, () => {
   let seen = 0;
 
   /** Checks that the current document comes from one complete set, and that its revision never decreases. */
-  function look(): void {
+  function check(): void {
     const document = list.current()?.document;
     if (!document) return;
     seen += 1;
@@ -47,7 +47,7 @@ describe(`${swaps} swaps of the mounted directory, 1 to 20 ms apart`, () => {
       clock: systemClock,
       log,
       metrics: new RecordedMountedMetrics(),
-      onChange: look,
+      onChange: check,
     });
     running = list.run(ending.signal).catch(() => undefined);
   });

@@ -136,7 +136,7 @@ describe("the mounted list", () => {
       const scene = open();
       await scene.put(three);
       const before = scene.list.current();
-      for (let look = 0; look < 3; look += 1) await scene.put(files);
+      for (let round = 0; round < 3; round += 1) await scene.put(files);
       assert.equal(scene.list.current(), before);
       assert.equal(scene.list.status().revision, "1.2");
       assert.equal(scene.list.status().refusal?.reason, reason);

@@ -41,7 +41,7 @@ class Scene {
       random: { next: () => 0.5 },
       configMap: { namespace: "stellar-system", name: "stellar-peers" },
       holder: "validators/v001-0/uid",
-      picture: {
+      view: {
         current: () =>
           this.peers && {
             peers: this.peers,
@@ -173,7 +173,7 @@ describe("Publisher", () => {
     assert.ok(written >= 28 && written <= 31, `${written} writes in a minute`);
   });
 
-  it("waits for a fresh picture", async () => {
+  it("waits for a fresh view", async () => {
     open(makeStored([], "0.0"));
     scene.age = 60_000;
     scene.lead();

@@ -21,7 +21,7 @@ type Data = Record<string, string | null>;
 
 const three = [makePeer(1), makePeer(2), makePeer(3)];
 
-type Facts = Omit<PublicationInput["picture"], "peers"> &
+type Facts = Omit<PublicationInput["view"], "peers"> &
   PublicationInput["memory"] &
   Pick<PublicationInput, "now">;
 
@@ -35,7 +35,7 @@ function plan(stored: ConfigMap, peers: readonly Peer[], more: Partial<Facts> = 
   };
   return planPublication({
     stored: readStoredDocument(stored),
-    picture: { peers, age, confinedTo, unchangedFor },
+    view: { peers, age, confinedTo, unchangedFor },
     memory: { ...nothing, ...known },
     now,
   });
@@ -125,13 +125,13 @@ describe("planPublication", () => {
       reasonOf(plan(stored, peers, { now: now + later, shrink, age }));
     assert.equal(at(29_999), "shrinking");
     assert.equal(at(30_000), "write");
-    assert.equal(at(30_000, three.slice(0, 2), 30_000), "shrinking", "the picture is from the first look");
+    assert.equal(at(30_000, three.slice(0, 2), 30_000), "shrinking", "the view is from the first check");
     assert.equal(at(30_000, three.slice(0, 1)), "write", "a few more gone do not begin it again");
     assert.equal(at(30_000, []), "shrinking", "more than half of the rest is gone, too");
     assert.equal(at(1000, three), "write", "half and more is no shrinking");
   });
 
-  it("counts the first check from the change of its own picture, no matter who led then", () => {
+  it("counts the first check from the change of its own view, no matter who led then", () => {
     const stored = makeStored([...three, makePeer(4), makePeer(5)], "6.1");
     const after = (unchangedFor: number, age = 0) =>
       plan(stored, three.slice(0, 2), { now: 1_000_000, unchangedFor, age });

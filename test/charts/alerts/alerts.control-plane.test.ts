@@ -205,7 +205,7 @@ describe("each alert of the chart, by the fault that it is for", { skip }, () =>
       log,
       configMap: { namespace: "stellar-system", name: "stellar-peers" },
       holder: "validators/v1-0/uid",
-      picture: {
+      view: {
         current: () => ({ peers: [makePeer(1), makePeer(2)], omissions: [] }),
         age: () => 0,
         unchangedFor: () => 0,
@@ -240,7 +240,7 @@ describe("each alert of the chart, by the fault that it is for", { skip }, () =>
       ...shared,
       configMap,
       holder: "validators/v1-0/uid",
-      picture: {
+      view: {
         current: () => ({ peers: [makePeer(1), makePeer(2)], omissions: [] }),
         age: () => 0,
         unchangedFor: () => 0,

@@ -24,7 +24,7 @@ export interface CandidateOptions {
 export class Candidate {
   readonly identity: string;
   readonly log = new RecordedLog();
-  readonly told: Leadership[] = [];
+  readonly reported: Leadership[] = [];
   readonly elector: LeaderElector;
   readonly epochs: number[] = [];
   /** True while the work's signal has not aborted. */
@@ -46,7 +46,7 @@ export class Candidate {
       ...(options.timing ? { timing: options.timing } : {}),
       ...(options.isCandidate ? { isCandidate: options.isCandidate } : {}),
       ...(options.heartbeat ? { heartbeat: options.heartbeat } : {}),
-      onChange: (leadership) => this.told.push(leadership),
+      onChange: (leadership) => this.reported.push(leadership),
       lead: async (term, signal) => {
         this.epochs.push(term.epoch);
         this.acting = true;

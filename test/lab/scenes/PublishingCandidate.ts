@@ -18,7 +18,7 @@ export interface PublishingCandidateOptions {
   readonly namespace: string;
 }
 
-/** An agent's publishing half, without discovery. It stands for election and publishes the peers that the test sets. */
+/** An agent's publishing half, without discovery. It is a candidate and publishes the peers that the test sets. */
 export class PublishingCandidate {
   readonly log = new RecordedLog();
   readonly events: PodEvent[] = [];
@@ -45,7 +45,7 @@ export class PublishingCandidate {
       configMap: name,
       holder: identity,
       ...unasked,
-      picture: { current: () => ({ peers: this.peers, omissions: [] }), age: () => 0, unchangedFor: () => 0 },
+      view: { current: () => ({ peers: this.peers, omissions: [] }), age: () => 0, unchangedFor: () => 0 },
       events: { record: (event) => void this.events.push(event) },
       metrics: {
         written: () => {
@@ -70,7 +70,7 @@ export class PublishingCandidate {
     });
   }
 
-  /** Stands for election. */
+  /** Joins the election. */
   start(): this {
     this.#candidate.start();
     return this;

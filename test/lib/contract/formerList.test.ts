@@ -50,15 +50,15 @@ it("today's names are never taken for those of format 1", () => {
         assert.ok(!hasStatedNames([discovered(stated, passphrase)]), JSON.stringify([stated, passphrase]));
 });
 
-it("a list with the stated names is recognized, and does not differ from an agent's picture", () => {
-  const picture = [discovered("Custom", "p"), discovered("Public", undefined, 2)];
-  const list = picture.map(withStatedName);
+it("a list with the stated names is recognized, and does not differ from an agent's view", () => {
+  const view = [discovered("Custom", "p"), discovered("Public", undefined, 2)];
+  const list = view.map(withStatedName);
   assert.deepEqual(
     list.map(({ network }) => network),
     ["custom", "public"],
   );
   assert.ok(list.every((peer) => hasStatedNames([peer])));
-  assert.equal(compareLists(picture, list).count, 0);
+  assert.equal(compareLists(view, list).count, 0);
 });
 
 it("a list without the former keys counts as rendered, and one with an edited key does not", () => {

@@ -60,9 +60,9 @@ describe("an event recorder", () => {
 
   it("writes what other namespaces need, however many Events one of them causes", async () => {
     const { clock, written, recorder, close } = open();
-    for (let look = 0; look < 100; look += 1) {
-      for (let pod = 0; pod < 200; pod += 1) recorder.record(note(`look ${look}, pod ${pod}`, "greedy"));
-      recorder.record(note(`look ${look}`, "modest"));
+    for (let round = 0; round < 100; round += 1) {
+      for (let pod = 0; pod < 200; pod += 1) recorder.record(note(`round ${round}, pod ${pod}`, "greedy"));
+      recorder.record(note(`round ${round}`, "modest"));
       await clock.advance(30_000);
     }
     assert.equal(written.get("modest"), 100);

@@ -46,9 +46,9 @@ function node(namespace: string, number: number): KubeObject {
 }
 
 describe("thousands of small objects in one namespace", () => {
-  const told: string[] = [];
+  const reported: string[] = [];
   const fields = { StellarNode: { characters: 1_000, fields: { metadata: true } } } as const;
-  const filter = new ObjectFilter(fields, (dropped) => told.push(describeDropped(dropped)));
+  const filter = new ObjectFilter(fields, (dropped) => reported.push(describeDropped(dropped)));
   const held = (namespace: string, from: number, to: number): number =>
     Array.from({ length: to - from }, (_, index) => filter.cut(node(namespace, from + index))).filter(Boolean)
       .length;
@@ -56,7 +56,7 @@ describe("thousands of small objects in one namespace", () => {
   it("are kept up to 6,000, and the excess is reported once", () => {
     assert.equal(held("tenant", 0, 30_000), 6_000);
     assert.equal(held("tenant", 0, 6_000), 6_000, "those that are held change as before");
-    assert.deepEqual(told, [
+    assert.deepEqual(reported, [
       "ignoring StellarNode tenant/n6000: its namespace is at its limit with 6000 others",
     ]);
   });

@@ -16,11 +16,11 @@ describe("parallel tasks", () => {
   });
 
   it("end when one of them fails, with its error", async () => {
-    let told = false;
-    const other: Task = (signal) => untilAborted(signal).finally(() => (told = true));
+    let aborted = false;
+    const other: Task = (signal) => untilAborted(signal).finally(() => (aborted = true));
     const failing: Task = () => Promise.reject(new Error("broken"));
     await assert.rejects(runTasks({ other, failing }, new AbortController().signal), /broken/);
-    assert.equal(told, true);
+    assert.equal(aborted, true);
   });
 
   it("fail if one ends unexpectedly, and the error names it", async () => {

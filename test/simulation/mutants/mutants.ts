@@ -18,7 +18,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: "after 410 the content is not listed again",
     file: "lib/kube/reflector/planAfterWatch.ts",
-    find: 'if (end.reason === "expired") return { next: "list", pause: listed && !heard };',
+    find: 'if (end.reason === "expired") return { next: "list", pause: listed && !responded };',
     replace: 'if (end.reason === "expired") return { next: "watch", pause: true };',
   },
   {

@@ -71,7 +71,7 @@ describe("the advertised address of a StellarNode", () => {
     ]);
   });
 
-  it("is found without a look at all pods again for each StellarNode", () => {
+  it("is found without scanning all pods again for each StellarNode", () => {
     const services = Array.from({ length: 20 }, (_, index) =>
       balancer(`lb${index}`, { ingress: [{ ip: "203.0.113.1" }] }),
     );

@@ -35,7 +35,7 @@ describe("LeaderElector on a real API server", { skip: control.skip }, () => {
       { signal },
     );
   };
-  const stand = (identity: string, through: KubeApi = api): Candidate => {
+  const start = (identity: string, through: KubeApi = api): Candidate => {
     const lease = { namespace, name: "election" };
     const random = { next: Math.random };
     const candidate = new Candidate({ api: through, clock, identity, random, lease });
@@ -70,8 +70,8 @@ describe("LeaderElector on a real API server", { skip: control.skip }, () => {
     child.stdout.on("data", (chunk: Buffer) => (said += chunk.toString()));
     try {
       await eventually("the process leads", longPatience, () => said.includes("leads 1"));
-      const other = stand("other");
-      await eventually("the other follows", patience, () => other.told.length > 0);
+      const other = start("other");
+      await eventually("the other follows", patience, () => other.reported.length > 0);
       child.kill("SIGSTOP");
       await leads(other);
       assert.deepEqual(other.epochs, [2]);
@@ -92,10 +92,10 @@ describe("LeaderElector on a real API server", { skip: control.skip }, () => {
       connection: { server: new URL(url), credentials, invalidate: () => undefined },
       clock,
     });
-    const leader = stand("leader", cutOff);
+    const leader = start("leader", cutOff);
     await leads(leader);
-    const other = stand("other");
-    await eventually("the other follows", patience, () => other.told.length > 0);
+    const other = start("other");
+    await eventually("the other follows", patience, () => other.reported.length > 0);
     proxy.fault = ({ method }) => (method === "PUT" ? "reset" : undefined);
     await eventually("the lead changes", longPatience, () => !leader.acting || other.acting);
     assert.ok(!leader.acting, "two lead at once");
@@ -108,11 +108,11 @@ describe("LeaderElector on a real API server", { skip: control.skip }, () => {
   });
 
   it("releases the Lease when it stops, but never another candidate's", async () => {
-    const first = stand("first");
+    const first = start("first");
     await leads(first);
     await first.stop();
     assert.deepEqual([(await read()).holderIdentity ?? "", (await read()).leaseTransitions], ["", 1]);
-    const second = stand("second");
+    const second = start("second");
     await leads(second);
     await edit({ holderIdentity: "another", leaseTransitions: 7 });
     await second.stop();
@@ -120,7 +120,7 @@ describe("LeaderElector on a real API server", { skip: control.skip }, () => {
   });
 
   it("stops if its Lease is deleted, and becomes a candidate for the new one", async () => {
-    const candidate = stand("one");
+    const candidate = start("one");
     await leads(candidate);
     await api.delete(reference(), { signal });
     await eventually("it stops", patience, () => !candidate.acting);
@@ -130,7 +130,7 @@ describe("LeaderElector on a real API server", { skip: control.skip }, () => {
   });
 
   it("starts a new term if its epoch is edited, and reverts other edits", async () => {
-    const candidate = stand("one");
+    const candidate = start("one");
     await leads(candidate);
     await edit({ leaseDurationSeconds: 3600, renewTime: "2001-01-01T00:00:00.000000Z" });
     await eventually("it is put right", patience, async () => (await read()).leaseDurationSeconds === 15);
@@ -146,7 +146,7 @@ describe("LeaderElector on a real API server", { skip: control.skip }, () => {
     const options = { api, clock, random, lease, timing: quickTiming, isCandidate: () => false };
     const standby = new Candidate({ ...options, identity: "standby" }).start();
     candidates.push(standby);
-    const followed = await eventually("it follows", patience, () => standby.told[0]);
+    const followed = await eventually("it follows", patience, () => standby.reported[0]);
     assert.deepEqual(followed, { role: "following", holder: "gone" });
     await leads(standby);
     assert.equal(standby.epochs[0], 5);
@@ -159,10 +159,12 @@ describe("LeaderElector on a real API server", { skip: control.skip }, () => {
       () => new HttpKubeApi({ connection: control.adminConnection, clock }),
     );
     const all = apis.flatMap((each, index) =>
-      Array.from({ length: 20 }, (_, number) => stand(`c${index}-${number}`, each)),
+      Array.from({ length: 20 }, (_, number) => start(`c${index}-${number}`, each)),
     );
     await eventually("one leads", longPatience, () => all.some((candidate) => candidate.acting));
-    await eventually("all know it", longPatience, () => all.every((candidate) => candidate.told.length > 0));
+    await eventually("all know it", longPatience, () =>
+      all.every((candidate) => candidate.reported.length > 0),
+    );
     assert.equal(all.filter((candidate) => candidate.acting).length, 1);
     assert.equal((await read()).leaseTransitions, 1);
     const lease = await eventually("a renewal", patience, async () => {

@@ -156,7 +156,7 @@ describe("LeaderElector on standby", () => {
     assert.ok(worst.after > 75_000, `${worst.after} ms is the worst that was seen`);
   });
 
-  it("takes an edit of the Lease between its two reads for a renewal, and looks again a minute later", async () => {
+  it("takes an edit of the Lease between its two reads for a renewal, and checks again a minute later", async () => {
     const spec = { holderIdentity: "gone", leaseDurationSeconds: 15, leaseTransitions: 1 };
     open(spec);
     const { one, takeOver } = timed();

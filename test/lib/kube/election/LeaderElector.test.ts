@@ -371,7 +371,7 @@ describe("LeaderElector", () => {
     assert.equal(b.elector.leadership().role, "leading");
   });
 
-  it("stands aside for as long as its work asks, with a heartbeat, and leaves the Lease to others", async () => {
+  it("steps down for as long as its work asks, with a heartbeat, and leaves the Lease to others", async () => {
     open({});
     const heartbeat = new Heartbeat("election", clock, 5001);
     const refused = new StepDownError("refused", 10 * 60_000);

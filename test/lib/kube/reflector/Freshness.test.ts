@@ -25,9 +25,9 @@ describe("the age of content", () => {
     freshness.failed();
     await clock.advance(10_000);
     freshness.eventSeen();
-    assert.deepEqual([freshness.age(), freshness.uncertain()], [10_000, true]);
+    assert.deepEqual([freshness.age(), freshness.failing()], [10_000, true]);
     assert.equal(freshness.watchCompleted(), true);
-    assert.deepEqual([freshness.age(), freshness.uncertain()], [0, false]);
+    assert.deepEqual([freshness.age(), freshness.failing()], [0, false]);
   });
 
   it("is not reset by an event if it is too high", async () => {
@@ -41,6 +41,6 @@ describe("the age of content", () => {
 
   it("comes with a report of the first failure only", () => {
     const freshness = new Freshness(new VirtualClock(), maxAge);
-    assert.deepEqual([freshness.failed(), freshness.failed(), freshness.uncertain()], [true, false, true]);
+    assert.deepEqual([freshness.failed(), freshness.failed(), freshness.failing()], [true, false, true]);
   });
 });

@@ -100,7 +100,7 @@ describe("Reflector", () => {
     await end();
   });
 
-  test("still notices an earlier version if the first look at it failed without a conversion webhook", async () => {
+  test("still notices an earlier version if the first check of it failed without a conversion webhook", async () => {
     const { clock, api, reflector, end } = setUp();
     api.listAnswers.push(list(100, object("a", 90)), list(80, object("a", 70)));
     api.watchScripts.push([{ after: 1_000, end: failed(0) }]);
@@ -113,7 +113,7 @@ describe("Reflector", () => {
     await end();
   });
 
-  test("opens no watch while looks at the version get no answer", async () => {
+  test("opens no watch while checks of the version get no answer", async () => {
     const { clock, api, end } = setUp();
     api.listAnswers.push(list(5));
     api.watchScripts.push([{ after: 1_000, end: failed(0) }]);
