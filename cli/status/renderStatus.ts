@@ -32,14 +32,21 @@ function describePeers({ networks, peers }: ListStatus): string {
   return `${peers} ${peers === 1 ? "peer" : "peers"} (${counts.join(", ")})`;
 }
 
+/** Only Services of the user's carry the label that the count of EndpointSlices selects, and pods need none. */
+function describeSources(status: Status): string {
+  const { endpointSlices, validators } = status.sources;
+  if (validators !== undefined) return `StellarNodes of validators: ${validators}`;
+  if (endpointSlices === 0 && !status.unknown.includes("validators")) return "labeled pods; no StellarNodes";
+  const slices = endpointSlices ?? absence(status, "endpointSlices");
+  return `StellarNodes of validators: ${absence(status, "validators")}, EndpointSlices: ${slices}`;
+}
+
 /** Labels and values for the webhook, list, leader, sources and linked clusters. */
 function describeFacts(status: Status): readonly (readonly [string, string])[] {
-  const { webhooks, list, leader, links, sources } = status;
+  const { webhooks, list, leader, links } = status;
   const [namespace = "", pod = ""] = leader?.holder.split("/") ?? [];
   const renewal =
     leader?.secondsSinceRenewal === undefined ? "" : `, renewed ${leader.secondsSinceRenewal} s ago`;
-  const slices = sources.endpointSlices ?? absence(status, "endpointSlices");
-  const elsewhere = `${absence(status, "validators")}, EndpointSlices: ${slices}`;
   return [
     ...webhooks.map(({ namespace: where, name, version, availableReplicas, replicas }): [string, string] => [
       "webhook",
@@ -51,7 +58,7 @@ function describeFacts(status: Status): readonly (readonly [string, string])[] {
       "leader",
       pod ? `${namespace}/${pod}, epoch ${leader?.epoch ?? 0}${renewal}` : absence(status, "leader"),
     ],
-    ["sources", `StellarNodes of validators: ${sources.validators ?? elsewhere}`],
+    ["sources", describeSources(status)],
     ...links.map((link) => ["linked cluster", describeLink(link)] as const),
   ];
 }

@@ -86,6 +86,8 @@ function explainUnlisted(
     return { reason: "no-address", detail: "its pod has no address yet" };
   if (listed)
     return { reason: "not-published", detail: "its agent sees it, but the leader has not published it" };
+  if (answer && [...observation.agents.values()].every(({ state }) => state === "unreachable"))
+    return { reason: "not-published", detail: "no agent answers, and only an agent publishes the list" };
   // Agents name a Service without saying which pods are behind it.
   const service = omissions.find(
     ({ reason }) => !["suspended", "terminating", "not-a-validator"].includes(reason),

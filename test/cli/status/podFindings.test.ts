@@ -77,6 +77,18 @@ describe("a validator pod that is not listed", () => {
     assert.match(said({ ...beside(pod, {}), settings }), /other-source: .*--set agent.discovery.source=auto/);
   });
 
+  test("is not blamed on a Service while the first agents are starting", () => {
+    const agents = new Map([
+      ["validators/v-0", { state: "unreachable", detail: "connection refused" } as const],
+    ]);
+    assert.match(said({ ...beside(pod), agents }), /validators\/v-0: not-published: no agent answers/);
+  });
+
+  test("does not make a cluster without StellarNodes look as if it had no source", () => {
+    const observation = statusObservation({ stellarNodes: { state: "absent" }, endpointSlices: seen() });
+    assert.match(renderStatus(assessStatus(observation)), /^sources +labeled pods; no StellarNodes$/m);
+  });
+
   test("is only a note if it is suspended, or if agents dial its hostname", () => {
     const stellarNodes = seen(stellarNode("v", { nodeType: "Validator", suspended: true }));
     assert.match(said({ ...beside(pod, {}), stellarNodes }), /^note [^\n]*suspended[^\n]*$/);
