@@ -1,6 +1,7 @@
 import * as tls from "node:tls";
 import type { Cluster as KubeconfigCluster } from "../../lib/kube/clientNode.ts";
 import { describeDropped } from "../../lib/kube/ObjectFilter.ts";
+import { ChangeFilter } from "../../lib/runtime/ChangeFilter.ts";
 import type { Terminal } from "../Terminal.ts";
 import { visibleLine } from "../visibleText.ts";
 import { type ClientOptions, ClusterClient } from "./ClusterClient.ts";
@@ -43,13 +44,12 @@ function trustSystem(): void {
 }
 
 /** Reports each object that the client drops, and the first retry. */
-function remarks(terminal: Terminal): ClientOptions {
-  let hasPaused = false;
+function reportingOptions(terminal: Terminal): ClientOptions {
+  const reported = new ChangeFilter();
   return {
     onDropped: (dropped) => terminal.stderr(`${visibleLine(describeDropped(dropped))}\n`),
     onRetry: ({ message }, delay) => {
-      if (hasPaused) return;
-      hasPaused = true;
+      if (!reported.changed("retry")) return;
       terminal.stderr(
         `the API server: ${visibleLine(message.slice(0, 200))}; retrying in ${delay / 1_000} s\n`,
       );
@@ -63,5 +63,5 @@ export function openCluster(choice: ClusterChoice, terminal: Terminal): Cluster 
   const server = access.config.getCurrentCluster();
   if (!server?.caData && !server?.caFile) trustSystem();
   const { names, namespace } = access;
-  return { api: new ClusterClient(access, remarks(terminal)), namespace, server, names };
+  return { api: new ClusterClient(access, reportingOptions(terminal)), namespace, server, names };
 }
