@@ -1,5 +1,5 @@
+import { digits } from "./render/digits.ts";
 import { summarize } from "./summarize.ts";
-import { digits } from "./render/renderTable.ts";
 import type { PartResult } from "./Results.ts";
 
 /** Selects a figure of a part. */

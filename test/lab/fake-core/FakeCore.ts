@@ -3,8 +3,6 @@ import type { FakeAnswer } from "./answerCommand.ts";
 import { CoreModel, type CoreModelOptions } from "./CoreModel.ts";
 
 export interface FakeCoreOptions extends CoreModelOptions {
-  /** The admin HTTP host. Defaults to 127.0.0.1. */
-  readonly httpHost?: string;
   /** If 0 or unset, the Core picks a free port and keeps it across restarts. */
   readonly httpPort?: number;
 }
@@ -31,7 +29,6 @@ function render(answer: Extract<FakeAnswer, { kind: "answer" }>): string {
  */
 export class FakeCore {
   readonly model: CoreModel;
-  readonly #host: string;
   #port: number;
   #server: Server | undefined;
   readonly #sockets = new Set<Socket>();
@@ -40,13 +37,12 @@ export class FakeCore {
 
   constructor(options: FakeCoreOptions) {
     this.model = new CoreModel(options);
-    this.#host = options.httpHost ?? "127.0.0.1";
     this.#port = options.httpPort ?? 0;
   }
 
   /** The admin HTTP URL. Valid after the first start. */
   get url(): string {
-    return `http://${this.#host}:${this.#port}`;
+    return `http://127.0.0.1:${this.#port}`;
   }
 
   get port(): number {
@@ -59,7 +55,7 @@ export class FakeCore {
     const server = createServer((socket) => this.#accept(socket));
     await new Promise<void>((resolve, reject) => {
       server.once("error", reject);
-      server.listen(this.#port, this.#host, resolve);
+      server.listen(this.#port, "127.0.0.1", resolve);
     });
     this.#port = (server.address() as AddressInfo).port;
     this.#server = server;

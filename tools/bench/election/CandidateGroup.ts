@@ -3,7 +3,7 @@ import { eventually } from "../../../test/lab/eventually.ts";
 import type { Program } from "../measure/Program.ts";
 import type { Contender, Candidacy } from "./Contender.ts";
 
-interface Word {
+interface Announcement {
   readonly leads: boolean;
   readonly follows?: string;
 }
@@ -18,7 +18,7 @@ class Candidate {
   constructor(contender: Contender, stand: Omit<Candidacy, "candidates">) {
     this.#identity = stand.identity;
     this.#program = contender.start({ ...stand, candidates: 1 });
-    this.#program.onLine((line) => this.#hear(JSON.parse(line) as Word));
+    this.#program.onLine((line) => this.#hear(JSON.parse(line) as Announcement));
   }
 
   /** `performance.now()` when it reported becoming leader; undefined if it is not the leader. */
@@ -35,7 +35,7 @@ class Candidate {
     await this.#program.stop(signal);
   }
 
-  #hear({ leads, follows }: Word): void {
+  #hear({ leads, follows }: Announcement): void {
     this.#ledAt = leads ? performance.now() : undefined;
     if (follows) this.#follows = follows;
   }
@@ -87,39 +87,5 @@ export class CandidateGroup {
 
   #leader(): Candidate | undefined {
     return this.#candidates.find((candidate) => candidate.ledAt() !== undefined);
-  }
-}
-
-/** Groups run concurrently, so that their 15 s waits after a crash overlap. */
-const groups = 8;
-
-/**
- * Measures failover times in seconds, at least `tries` for each contender and signal. Each round stops the leaders of
- * up to eight groups of each contender within five seconds, and starts replacements only after every group has a new
- * leader. Returns the times in the order of `contenders`.
- */
-export async function measureTakeOvers(
-  contenders: readonly Contender[],
-  { kubeconfig, tries }: { readonly kubeconfig: string; readonly tries: number },
-): Promise<readonly Readonly<Record<"SIGTERM" | "SIGKILL", readonly number[]>>[]> {
-  const sides = contenders.map((contender, side) => ({
-    took: { SIGTERM: [] as number[], SIGKILL: [] as number[] },
-    groups: Array.from(
-      { length: Math.min(groups, tries) },
-      (_, index) => new CandidateGroup(contender, { kubeconfig, lease: `takeover-${side}-${index}` }),
-    ),
-  }));
-  const all = sides.flatMap(({ groups, took }) => groups.map((group) => ({ group, took })));
-  try {
-    for (const signal of ["SIGTERM", "SIGKILL"] as const)
-      for (let done = 0; done < tries; done += groups) {
-        await Promise.all(all.map(({ group }) => group.fill()));
-        await Promise.all(
-          all.map(async ({ group, took }) => took[signal].push(await group.takeOver(signal))),
-        );
-      }
-    return sides.map(({ took }) => took);
-  } finally {
-    await Promise.all(all.map(({ group }) => group.close()));
   }
 }

@@ -2,9 +2,9 @@ import { setTimeout as pass } from "node:timers/promises";
 import { AuditLog } from "../../../test/lab/fleet/AuditLog.ts";
 import type { Figure } from "../../report/Figure.ts";
 import { type BenchServer, onServer } from "../server/openServer.ts";
-import { measureTakeOvers } from "./CandidateGroup.ts";
 import { type Contender, contenders } from "./Contender.ts";
 import { leaseBytes, measureLoad } from "./measureLoad.ts";
+import { measureTakeOvers } from "./measureTakeOvers.ts";
 
 interface ElectionSettings {
   /** How long requests and bytes are counted. */

@@ -8,7 +8,7 @@ import { makeStored } from "../../../test/lab/fixtures/makeStored.ts";
 import type { Plane } from "../../../test/lab/stage/planes.ts";
 import { eventually } from "../../../test/lab/eventually.ts";
 import { makeReview } from "../handler/openHandler.ts";
-import type { Memory } from "../measure/Program.ts";
+import type { Memory } from "../measure/proc.ts";
 import { openWebhookPlane } from "../webhook/openWebhookPlane.ts";
 import { ownContender } from "../webhook/ownContender.ts";
 import { type LoadResult, runLoad } from "../webhook/runLoad.ts";

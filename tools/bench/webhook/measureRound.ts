@@ -1,7 +1,7 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as pass } from "node:timers/promises";
-import type { Memory } from "../measure/Program.ts";
+import type { Memory } from "../measure/proc.ts";
 import type { RunningWebhook } from "./Contender.ts";
 import { type LoadResult, runLoad } from "./runLoad.ts";
 

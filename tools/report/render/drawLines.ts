@@ -1,4 +1,6 @@
 import { escapeXml } from "../../../cli/report/escapeXml.ts";
+import { LogScale } from "./LogScale.ts";
+import { spreadLabels } from "./spreadLabels.ts";
 
 interface PlotLine {
   readonly name: string;
@@ -12,53 +14,6 @@ export interface LinePanel {
   readonly lines: readonly PlotLine[];
   /** A horizontal line that values must not exceed. */
   readonly limit?: { readonly name: string; readonly y: number };
-}
-
-/** Maps values to positions on a logarithmic scale. */
-export class LogScale {
-  readonly #low: number;
-  readonly #perDecade: number;
-  readonly #start: number;
-  readonly least: number;
-  readonly most: number;
-
-  /** From `least`, at position `start`, to `most`, at position `end`. */
-  constructor(least: number, most: number, start: number, end: number) {
-    this.least = least;
-    this.most = most;
-    this.#low = Math.log10(least);
-    this.#perDecade = (end - start) / (Math.log10(most) - this.#low);
-    this.#start = start;
-  }
-
-  at(value: number): number {
-    return this.#start + (Math.log10(value) - this.#low) * this.#perDecade;
-  }
-
-  /** Four or more powers of ten; or else 1, 2 and 5 times each; or, in a narrow range, every multiple. */
-  ticks(): readonly number[] {
-    const powers: number[] = [];
-    for (let power = Math.floor(this.#low); 10 ** power <= this.most; power += 1) powers.push(10 ** power);
-    const within = (value: number): boolean => value >= this.least && value <= this.most;
-    const times = (...factors: number[]): number[] =>
-      powers.flatMap((power) => factors.map((factor) => factor * power)).filter(within);
-    if (times(1).length >= 4) return times(1);
-    return times(1, 2, 5).length >= 2 ? times(1, 2, 5) : times(1, 2, 3, 4, 5, 6, 7, 8, 9);
-  }
-}
-
-/** Moves positions at least `gap` apart, keeping their order, so that labels don't overlap. */
-export function spreadLabels(positions: readonly number[], gap: number): readonly number[] {
-  const placed = [...positions];
-  const order = [...positions.keys()].sort((one, other) => (positions[one] ?? 0) - (positions[other] ?? 0));
-  let last = -Infinity;
-  for (const index of order) {
-    last = Math.max(positions[index] ?? 0, last + gap);
-    placed[index] = last;
-  }
-  // Spread the total downward shift over both directions.
-  const shift = Math.max(0, ...order.map((index) => (placed[index] ?? 0) - (positions[index] ?? 0))) / 2;
-  return placed.map((position) => position - shift);
 }
 
 const [width, height, top] = [440, 250, 44];

@@ -1,15 +1,9 @@
 import { markdownTable } from "../../../test/lab/markdownTable.ts";
 import type { Figure } from "../Figure.ts";
 import { summarize } from "../summarize.ts";
+import { digits } from "./digits.ts";
 
 const heads = ["part", "what", "of", "median", "least to most", "samples"];
-
-/** Three significant digits; values of 100 or more are rounded to an integer. */
-export function digits(value: number): string {
-  return Math.abs(value) >= 100
-    ? Math.round(value).toLocaleString("en-US")
-    : String(Number(value.toPrecision(3)));
-}
 
 /** All figures as one table in Markdown, columns aligned. */
 export function renderTable(figures: readonly Figure[]): string {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
-import { parseMemory, parseProcessorTime } from "../../../../tools/bench/measure/Program.ts";
+import { parseMemory, parseProcessorTime } from "../../../../tools/bench/measure/proc.ts";
 
 it("memory is read in MB of a million bytes", () => {
   const rollup =

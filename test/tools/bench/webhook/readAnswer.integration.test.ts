@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
-import { readAnswer } from "../../../../tools/bench/webhook/load/LoadConnection.ts";
+import { readAnswer } from "../../../../tools/bench/webhook/load/readAnswer.ts";
 
 const plain = "HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\nhello";
 const chunked =

@@ -1,6 +1,8 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
-import { drawLines, LogScale, spreadLabels } from "../../../../tools/report/render/drawLines.ts";
+import { drawLines } from "../../../../tools/report/render/drawLines.ts";
+import { LogScale } from "../../../../tools/report/render/LogScale.ts";
+import { spreadLabels } from "../../../../tools/report/render/spreadLabels.ts";
 
 const growing = {
   name: "a <line>",
