@@ -1,8 +1,8 @@
-import type { Conduct } from "./Conduct.ts";
+import type { Conduct } from "./RequestAudit.ts";
 import { Findings } from "./Findings.ts";
 import type { NetworkView } from "./NetworkView.ts";
 import { PrivateNetwork, type PrivateNetworkOptions, type Start } from "./PrivateNetwork.ts";
-import { Story } from "./Story.ts";
+import { Story } from "./Progress.ts";
 import type { Validator } from "./Validator.ts";
 
 export interface SceneOptions {

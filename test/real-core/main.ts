@@ -7,7 +7,7 @@ import { runCommand } from "../lab/runCommand.ts";
 import { comparisons } from "./comparison/comparisons.ts";
 import { countFailed, renderOutcomes } from "./comparison/Row.ts";
 import { findObstacle, runIsolated } from "./comparison/runIsolated.ts";
-import { Conduct } from "./Conduct.ts";
+import { Conduct } from "./RequestAudit.ts";
 import { type Finding, Findings, renderTable } from "./Findings.ts";
 import { MachineLoad } from "./MachineLoad.ts";
 import { scenarios } from "./scenarios.ts";

@@ -1,5 +1,5 @@
 import { MachineLoad } from "../MachineLoad.ts";
-import { Story } from "../Story.ts";
+import { Story } from "../Progress.ts";
 import { Arena } from "./Arena.ts";
 import { comparisons } from "./comparisons.ts";
 import { Router } from "./Router.ts";
