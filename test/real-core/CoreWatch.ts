@@ -1,8 +1,8 @@
 import { setTimeout as delay } from "node:timers/promises";
-import type { CoreSight } from "../lab/real-core/CoreRecorder.ts";
+import type { CoreState } from "../lab/real-core/CoreRecorder.ts";
 import type { RealCore } from "../lab/real-core/RealCore.ts";
 
-export interface Sighting extends CoreSight {
+export interface Observation extends CoreState {
   /** Milliseconds of performance.now(). */
   readonly at: number;
   /** Addresses of authenticated peers. */
@@ -14,7 +14,7 @@ const patience = 2_000;
 
 /** Polls a Core, bypassing the recorder, and keeps the results. Skips a paused Core. */
 export class CoreWatch {
-  readonly sightings: Sighting[] = [];
+  readonly observations: Observation[] = [];
   readonly #core: RealCore;
   readonly #interval: number;
 
@@ -23,29 +23,29 @@ export class CoreWatch {
     this.#interval = interval;
   }
 
-  /** The latest sighting at or after `since`; undefined if there is none or Core is not active. */
-  last(since = -Infinity): Sighting | undefined {
-    const sighting = this.sightings.at(-1);
-    return sighting && sighting.at >= since && this.#core.active ? sighting : undefined;
+  /** The latest observation at or after `since`; undefined if there is none or Core is not active. */
+  last(since = -Infinity): Observation | undefined {
+    const observation = this.observations.at(-1);
+    return observation && observation.at >= since && this.#core.active ? observation : undefined;
   }
 
-  /** The first matching sighting at or after `since`. */
-  first(since: number, wanted: (sighting: Sighting) => boolean): Sighting | undefined {
-    return this.sightings.find((sighting) => sighting.at >= since && wanted(sighting));
+  /** The first matching observation at or after `since`. */
+  first(since: number, wanted: (observation: Observation) => boolean): Observation | undefined {
+    return this.observations.find((observation) => observation.at >= since && wanted(observation));
   }
 
   /** Runs until the signal aborts. */
   async run(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
-      if (this.#core.active) await this.#look().catch(() => undefined);
+      if (this.#core.active) await this.#poll().catch(() => undefined);
       await delay(this.#interval, undefined, { signal }).catch(() => undefined);
     }
   }
 
-  async #look(): Promise<void> {
+  async #poll(): Promise<void> {
     const info = await this.#core.info(patience);
     const connected = await this.#core.connected(patience);
     // A booting Core reports no state yet.
-    if (info.state !== "") this.sightings.push({ at: performance.now(), ...info, connected });
+    if (info.state !== "") this.observations.push({ at: performance.now(), ...info, connected });
   }
 }

@@ -28,13 +28,13 @@ export class Findings {
   }
 
   /** Records an informational figure. */
-  tell(measured: string, figure: string | number): void {
+  record(measured: string, figure: string | number): void {
     this.#add(measured, String(figure), "", true);
   }
 
   /** `undefined` means that the event has not happened. */
-  tellTime(measured: string, milliseconds: number | undefined): void {
-    this.tell(measured, milliseconds === undefined ? "not yet" : inSeconds(milliseconds));
+  recordTime(measured: string, milliseconds: number | undefined): void {
+    this.record(measured, milliseconds === undefined ? "not yet" : inSeconds(milliseconds));
   }
 
   /** The figure and the bar are in milliseconds. */

@@ -35,7 +35,7 @@ export class NetworkView {
     this.validators = validators;
   }
 
-  /** The connected components, from sightings after `since`. An unseen validator reports no connections. */
+  /** The connected components, from observations after `since`. An unseen validator reports no connections. */
   components(since: number): readonly (readonly string[])[] {
     return findComponents(
       this.validators.map((validator) => ({
@@ -54,7 +54,7 @@ export class NetworkView {
     return ends.length / 2;
   }
 
-  /** Validators that were connected to all others in their latest sighting after `since`. */
+  /** Validators that were connected to all others in their latest observation after `since`. */
   meshed(since: number): readonly Validator[] {
     const addresses = this.validators.map(({ core }) => core.address);
     return this.validators.filter((validator) => {
@@ -63,7 +63,7 @@ export class NetworkView {
     });
   }
 
-  /** Validators that have closed a ledger that no validator had in its first sighting after `since`. */
+  /** Validators that have closed a ledger that no validator had in its first observation after `since`. */
   closing(since: number): readonly Validator[] {
     const watches = this.validators.map((validator) => this.#network.watch(validator));
     const before = Math.max(...watches.map((watch) => watch.first(since, () => true)?.ledger ?? Infinity));
@@ -80,15 +80,15 @@ export class NetworkView {
   /** The highest ledger number of any validator. */
   get ledger(): number {
     return Math.max(
-      ...this.validators.map((validator) => this.#network.watch(validator).sightings.at(-1)?.ledger ?? 0),
+      ...this.validators.map((validator) => this.#network.watch(validator).observations.at(-1)?.ledger ?? 0),
     );
   }
 
-  /** The maximum age of any validator's last ledger in sightings after `since`, in seconds. */
+  /** The maximum age of any validator's last ledger in observations after `since`, in seconds. */
   oldest(since: number): number {
-    const sightings = this.validators.flatMap((validator) => this.#network.watch(validator).sightings);
+    const observations = this.validators.flatMap((validator) => this.#network.watch(validator).observations);
     return Math.max(
-      ...sightings.filter(({ at }) => at >= since).map(({ ledgerAgeSeconds }) => ledgerAgeSeconds),
+      ...observations.filter(({ at }) => at >= since).map(({ ledgerAgeSeconds }) => ledgerAgeSeconds),
     );
   }
 

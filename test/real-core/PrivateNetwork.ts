@@ -78,7 +78,7 @@ export interface Start {
 const thresholdPercent = 67;
 
 /** Poll interval for each Core, in milliseconds. */
-const lookEvery = 250;
+const pollInterval = 250;
 
 const namespace = "val";
 
@@ -123,7 +123,7 @@ export class PrivateNetwork {
     const directory = join(this.#directory, `${name}-0`);
     const validator = new Validator({ name, namespace, api: this.api, core, directory });
     await mkdir(validator.mount.directory, { recursive: true });
-    const watch = new CoreWatch(core, lookEvery);
+    const watch = new CoreWatch(core, pollInterval);
     this.validators.push(validator);
     this.#watches.set(validator, watch);
     this.#mounted.add(validator.mount);

@@ -3,10 +3,10 @@ import { setTimeout as delay } from "node:timers/promises";
 /** Milliseconds before the first progress line, and between later lines. */
 const patience = 2_000;
 const lineEvery = 10_000;
-const lookEvery = 50;
+const pollInterval = 50;
 
 /** Prints a scenario's steps, and any wait that takes more than two seconds. */
-export class Story {
+export class Progress {
   readonly #write: (line: string) => void;
   readonly #signal: AbortSignal;
   readonly #start = performance.now();
@@ -22,23 +22,23 @@ export class Story {
   };
 
   /**
-   * Resolves with the first result of `look` that is neither undefined nor false. Rejects after `within` milliseconds,
+   * Resolves with the first result of `check` that is neither undefined nor false. Rejects after `within` milliseconds,
    * or if the run is interrupted. `progress` supplies text for progress lines.
    */
   async until<T>(
     what: string,
     within: number,
-    look: () => T | undefined | false,
+    check: () => T | undefined | false,
     progress: () => string = () => "",
   ): Promise<T> {
     const waited = this.#waiting(what, progress);
     const end = performance.now() + within;
     for (;;) {
-      const found = look();
+      const found = check();
       if (found !== undefined && found !== false) return found;
       if (performance.now() > end)
         throw new Error(`not within ${within / 1_000} s: ${what} ${progress()}`.trimEnd());
-      await delay(lookEvery, undefined, { signal: this.#signal });
+      await delay(pollInterval, undefined, { signal: this.#signal });
       waited();
     }
   }
@@ -52,7 +52,7 @@ export class Story {
   /** Runs `act`, and prints progress if it takes more than two seconds. */
   async during<T>(what: string, act: () => Promise<T>, progress: () => string = () => ""): Promise<T> {
     const waited = this.#waiting(what, progress);
-    const ticking = setInterval(waited, lookEvery);
+    const ticking = setInterval(waited, pollInterval);
     try {
       this.#signal.throwIfAborted();
       return await act();

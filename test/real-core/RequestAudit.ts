@@ -3,7 +3,7 @@ import type { PrivateNetwork } from "./PrivateNetwork.ts";
 import type { Validator } from "./Validator.ts";
 
 /** Tracks agents' requests to their Cores across all scenarios, and whether the Cores survived them. */
-export class Conduct {
+export class RequestAudit {
   readonly #repeated: string[] = [];
   readonly #hasty: string[] = [];
   readonly #ended: string[] = [];
@@ -16,13 +16,13 @@ export class Conduct {
       this.#repeated.push(...repeatedDials(validator).map((complaint) => `${name}: ${complaint}`));
       this.#hasty.push(...hastyReloads(validator).map((how) => `${name}: ${how}`));
       this.#ended.push(...validator.core.crashes.map((code) => `${name}: ${code}`));
-      this.#crossed += await validator.core.countVainDials();
+      this.#crossed += await validator.core.countRedundantDials();
     }
   }
 
-  judge(find: Findings): void {
+  check(find: Findings): void {
     find.none("dials of a peer that /peers had shown as connected", this.#repeated);
-    find.tell("dials that crossed the peer's own, by the Cores' logs", this.#crossed);
+    find.record("dials that crossed the peer's own, by the Cores' logs", this.#crossed);
     find.none("config-reloads of a Core that was not healthy", this.#hasty);
     find.none("Cores that ended unasked", this.#ended);
   }

@@ -1,8 +1,8 @@
-import type { Conduct } from "./RequestAudit.ts";
+import type { RequestAudit } from "./RequestAudit.ts";
 import { Findings } from "./Findings.ts";
 import type { NetworkView } from "./NetworkView.ts";
 import { PrivateNetwork, type PrivateNetworkOptions, type Start } from "./PrivateNetwork.ts";
-import { Story } from "./Progress.ts";
+import { Progress } from "./Progress.ts";
 import type { Validator } from "./Validator.ts";
 
 export interface SceneOptions {
@@ -25,15 +25,15 @@ const healthyWithin = 120_000;
 
 /** Steps that all scenarios share: opening a network, starting Cores, and waiting for the result. */
 export class Scene {
-  readonly story: Story;
+  readonly progress: Progress;
   readonly find: Findings;
   readonly #options: SceneOptions;
   readonly #networks: PrivateNetwork[] = [];
 
   constructor(options: SceneOptions) {
     this.#options = options;
-    this.story = new Story(options.write, options.signal);
-    this.find = new Findings(options.name, this.story.say);
+    this.progress = new Progress(options.write, options.signal);
+    this.find = new Findings(options.name, this.progress.say);
   }
 
   /** A network whose Cores have empty databases and do not run yet. */
@@ -45,7 +45,11 @@ export class Scene {
     const create = async (): Promise<void> => {
       for (const name of quorum) await network.add(name);
     };
-    await this.story.during("databases are made", create, () => `(${network.validators.length} of ${count})`);
+    await this.progress.during(
+      "databases are made",
+      create,
+      () => `(${network.validators.length} of ${count})`,
+    );
     return network;
   }
 
@@ -61,16 +65,16 @@ export class Scene {
       ).length;
       return `(${count} of ${validators.length} answer)`;
     };
-    const start = await this.story.during("Cores start", () => network.start(validators), answering);
+    const start = await this.progress.during("Cores start", () => network.start(validators), answering);
     const took = ((start.answered - start.at) / 1_000).toFixed(1);
-    this.story.say(`${validators.length} answered, ${took} s after the last was started`);
+    this.progress.say(`${validators.length} answered, ${took} s after the last was started`);
     return start;
   }
 
   /** Resolves once every agent has reported a healthy Core after `since`. */
   async healthy(view: NetworkView, since: number): Promise<void> {
     const count = view.validators.length;
-    await this.story.until(
+    await this.progress.until(
       "Cores are healthy",
       healthyWithin,
       () => view.healthy(since).length === count,
@@ -79,9 +83,9 @@ export class Scene {
   }
 
   /** Records the requests to the Cores and stops all processes. */
-  async close(conduct: Conduct): Promise<void> {
+  async close(audit: RequestAudit): Promise<void> {
     for (const network of this.#networks) {
-      await conduct.note(this.#options.name, network);
+      await audit.note(this.#options.name, network);
       await network.close();
     }
   }

@@ -7,7 +7,7 @@ import { runCommand } from "../lab/runCommand.ts";
 import { comparisons } from "./comparison/comparisons.ts";
 import { countFailed, renderOutcomes } from "./comparison/Row.ts";
 import { findObstacle, runIsolated } from "./comparison/runIsolated.ts";
-import { Conduct } from "./RequestAudit.ts";
+import { RequestAudit } from "./RequestAudit.ts";
 import { type Finding, Findings, renderTable } from "./Findings.ts";
 import { MachineLoad } from "./MachineLoad.ts";
 import { scenarios } from "./scenarios.ts";
@@ -78,7 +78,7 @@ function readOptions(): Options | string {
 /** Runs one scenario and returns its findings, even if it fails. */
 async function playOne(
   { play, title }: Scenario,
-  conduct: Conduct,
+  audit: RequestAudit,
   options: SceneOptions,
 ): Promise<readonly Finding[]> {
   options.write(`\n${options.name}: ${title}`);
@@ -88,7 +88,7 @@ async function playOne(
   } catch (error) {
     if (!options.signal.aborted) scene.find.failed(error);
   } finally {
-    await scene.close(conduct);
+    await scene.close(audit);
   }
   return scene.find.all;
 }
@@ -100,20 +100,20 @@ async function playAll(
 ): Promise<readonly Finding[]> {
   const { directory, signal, write } = options;
   const findings: Finding[] = [];
-  const conduct = new Conduct();
+  const audit = new RequestAudit();
   const load = await MachineLoad.measure();
   for (const scenario of chosen) {
     if (signal.aborted) return findings;
     const { name } = scenario;
     findings.push(
-      ...(await playOne(scenario, conduct, { ...options, name, directory: join(directory, name) })),
+      ...(await playOne(scenario, audit, { ...options, name, directory: join(directory, name) })),
     );
   }
   if (signal.aborted) return findings;
   write("\nin all:");
   const all = new Findings("in all", (line) => write(`            ${line}`));
-  conduct.judge(all);
-  all.tell("the machine meanwhile", await load.describe());
+  audit.check(all);
+  all.record("the machine meanwhile", await load.describe());
   return [...findings, ...all.all];
 }
 

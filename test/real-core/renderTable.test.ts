@@ -6,7 +6,7 @@ it("findings become a table with a verdict where something was asked for", () =>
   const said: string[] = [];
   const birth = new Findings("birth", (line) => said.push(line));
   birth.within("one component", 1_640, 15_000);
-  birth.tell("connections", 48);
+  birth.record("connections", 48);
   const restart = new Findings("restart", (line) => said.push(line));
   restart.equals("config-reloads", 2, 1);
   restart.none("dials of a connected peer", []);

@@ -3,7 +3,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import type { CoreRequest } from "../stage/StageCore.ts";
 
 /** The parts of a Core's reported state that runs with real Cores need. */
-export interface CoreSight {
+export interface CoreState {
   /** Empty while Core boots. */
   readonly state: string;
   readonly ledger: number;
@@ -21,7 +21,7 @@ interface Answer {
 }
 
 /** Requests `/info` from the Core at this base URL. Rejects on timeout. */
-export async function askInfo(url: string, within: number): Promise<CoreSight> {
+export async function askInfo(url: string, within: number): Promise<CoreState> {
   const answer = await fetch(`${url}/info`, { signal: AbortSignal.timeout(within) });
   const { info } = (await answer.json()) as Answer;
   return {

@@ -7,7 +7,7 @@ import { eventually } from "../eventually.ts";
 import { runCommand } from "../runCommand.ts";
 import type { StageCore } from "../stage/StageCore.ts";
 import { coreConfiguration, type CoreConfiguration } from "./coreConfiguration.ts";
-import { askInfo, CoreRecorder, type CoreSight, type RecordedRequest } from "./CoreRecorder.ts";
+import { askInfo, CoreRecorder, type CoreState, type RecordedRequest } from "./CoreRecorder.ts";
 
 /**
  * Empties a stopped Core's peer table, and resolves with the number of peers removed. Since version 26, the table is in
@@ -121,7 +121,7 @@ export class RealCore implements StageCore {
   }
 
   /** Counts Core's log errors about dialing a peer that it already had (OverlayManagerImpl::connectToImpl, v27.1.0). */
-  async countVainDials(): Promise<number> {
+  async countRedundantDials(): Promise<number> {
     const { directory } = this.#options;
     const texts = await Promise.all(
       logs.map((log) => readFile(join(directory, log), "utf8").catch(() => "")),
@@ -135,7 +135,7 @@ export class RealCore implements StageCore {
   }
 
   /** Returns its reported state. Rejects if it does not respond. */
-  async info(within = 5_000): Promise<CoreSight> {
+  async info(within = 5_000): Promise<CoreState> {
     return askInfo(this.#url, within);
   }
 

@@ -10,7 +10,10 @@ import { Host, routerAddress } from "./Host.ts";
  */
 export const ranges = { pod: "10.244", service: "10.96", publicPeer: "198.18", caller: "198.19" } as const;
 
-/** Public peers only accept calls, and callers only call pods: Cores that stand for the public don't form a mesh. */
+/**
+ * Public peers only accept calls, and callers only call pods: Cores that represent the public network don't form a
+ * mesh.
+ */
 const refusedCalls = [
   ["-s", `${ranges.publicPeer}.0.0/16`],
   ["-d", `${ranges.caller}.0.0/16`],

@@ -51,7 +51,7 @@ export function atClusterIp({ clusterIp }: StableAddresses): string {
   return `${clusterIp}:${peerPort}`;
 }
 
-/** One run of one side of a scenario: validators in pods, and Cores that stand for the public network. */
+/** One run of one side of a scenario: validators in pods, and Cores that represent the public network. */
 export class World {
   readonly run: number;
   readonly validators: ValidatorPod[] = [];
@@ -152,23 +152,23 @@ export class World {
     await delay(seconds * 1_000, undefined, { signal: this.#signal });
   }
 
-  /** The seconds until `look` is true, or Infinity if it is not within `limit` seconds. Looks often at first. */
-  async time(what: string, limit: number, look: () => Promise<boolean>): Promise<number> {
+  /** The seconds until `check` is true, or Infinity if it is not within `limit` seconds. Polls often at first. */
+  async time(what: string, limit: number, check: () => Promise<boolean>): Promise<number> {
     const start = performance.now();
     const elapsed = (): number => (performance.now() - start) / 1_000;
-    let held = await look();
-    for (; !held && elapsed() < limit; held = await look()) await this.pass(elapsed() < 5 ? 0.1 : 0.5);
+    let held = await check();
+    for (; !held && elapsed() < limit; held = await check()) await this.pass(elapsed() < 5 ? 0.1 : 0.5);
     this.note(`${what}: ${held ? "after" : "not within"} ${elapsed().toFixed(1)} s`);
     return held ? elapsed() : Infinity;
   }
 
   /** Waits for something that the scenario presumes, and fails it otherwise. */
-  async until(what: string, look: () => Promise<boolean>): Promise<void> {
+  async until(what: string, check: () => Promise<boolean>): Promise<void> {
     const limit = 180;
-    if ((await this.time(what, limit, look)) === Infinity) throw new Error(`not within ${limit} s: ${what}`);
+    if ((await this.time(what, limit, check)) === Infinity) throw new Error(`not within ${limit} s: ${what}`);
   }
 
-  /** Programs that ended unasked. */
+  /** Programs that exited unexpectedly. */
   get crashes(): readonly string[] {
     return this.#hosts.flatMap(({ crashes }) => crashes);
   }

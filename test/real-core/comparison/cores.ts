@@ -1,7 +1,7 @@
 import type { ValidatorPod } from "./ValidatorPod.ts";
 import type { World } from "./World.ts";
 
-/** What scenarios do with, and ask of, several validators' Cores at once. */
+/** Actions and queries on several validators' Cores at once. */
 
 /** Starts them half a second apart. In the same instant, two would dial each other, refuse both calls, and back off. */
 export async function startCores(world: World, validators = world.validators): Promise<void> {

@@ -1,5 +1,5 @@
 import { MachineLoad } from "../MachineLoad.ts";
-import { Story } from "../Progress.ts";
+import { Progress } from "../Progress.ts";
 import { Arena } from "./Arena.ts";
 import { comparisons } from "./comparisons.ts";
 import { Router } from "./Router.ts";
@@ -13,7 +13,7 @@ process.on("disconnect", () => process.exit(130));
 
 const { signal } = new AbortController();
 
-const { say } = new Story((line) => void process.stdout.write(`${line}\n`), signal);
+const { say } = new Progress((line) => void process.stdout.write(`${line}\n`), signal);
 
 const load = await MachineLoad.measure();
 

@@ -42,7 +42,7 @@ export function timeToConnect(world: World, limit: number, only?: ValidatorPod):
   );
 }
 
-/** Looks every second for that many seconds, and resolves with the longest time for which a pair was missing. */
+/** Polls every second for that many seconds, and resolves with the longest time for which a pair was missing. */
 export async function longestGap(world: World, seconds: number): Promise<number> {
   const now = (): number => performance.now() / 1_000;
   const end = now() + seconds;

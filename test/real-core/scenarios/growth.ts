@@ -11,19 +11,19 @@ const bars = { component: 15_000, ledgers: 15_000 };
 
 /** Measures how Cores that just started together, with no known peers, connect and begin to close ledgers. */
 async function measureGrowth(scene: Scene, network: PrivateNetwork, { answered, at }: Start): Promise<void> {
-  const { find, story } = scene;
+  const { find, progress } = scene;
   const view = new NetworkView(network);
   const count = network.validators.length;
-  find.tellTime("all Cores answer, from the last start", answered - at);
-  await story.until(
+  find.recordTime("all Cores answer, from the last start", answered - at);
+  await progress.until(
     "one component",
     patience,
     () => view.components(at).length === 1,
     () => `(${view.components(at).length} components, ${view.connections()} connections)`,
   );
-  find.tellTime("first dial, from the last start", view.dialedAfter(at));
+  find.recordTime("first dial, from the last start", view.dialedAfter(at));
   find.within("one component, from the last answer", performance.now() - answered, bars.component);
-  await story.until(
+  await progress.until(
     "every Core closes a ledger",
     patience,
     () => view.closing(at).length === count,
@@ -31,13 +31,13 @@ async function measureGrowth(scene: Scene, network: PrivateNetwork, { answered, 
   );
   find.within("every Core closes a ledger, from the last answer", performance.now() - answered, bars.ledgers);
   await scene.healthy(view, at);
-  find.tellTime("every agent calls its Core healthy, from the last answer", performance.now() - answered);
-  find.tellTime("the list is published, from the last start", view.publishedAfter(at));
-  find.tell("connections", `${view.connections()} of ${(count * (count - 1)) / 2}`);
-  find.tell("dials", view.dials(at));
+  find.recordTime("every agent calls its Core healthy, from the last answer", performance.now() - answered);
+  find.recordTime("the list is published, from the last start", view.publishedAfter(at));
+  find.record("connections", `${view.connections()} of ${(count * (count - 1)) / 2}`);
+  find.record("dials", view.dials(at));
   find.equals("components at the end", view.components(at).length, 1);
   // Twelve Cores share the machine's CPUs. If a Core does not respond for 5 s, the agents are not at fault.
-  find.tell("times that an agent calls its Core unhealthy", view.unhealthy(at).length);
+  find.record("times that an agent calls its Core unhealthy", view.unhealthy(at).length);
 }
 
 export const birth: Scenario = {
@@ -57,12 +57,12 @@ export const outageOfAll: Scenario = {
   title:
     "twelve Cores and their agents end, and start at other addresses with nobody in their tables of peers",
   play: async (scene) => {
-    const { find, story } = scene;
+    const { find, progress } = scene;
     const network = await scene.open({ count: 12, acceptsReloads: false });
     const view = new NetworkView(network);
     const { at } = await scene.start(network);
     await scene.healthy(view, at);
-    const forgotten = await story.during("all end", async () => {
+    const forgotten = await progress.during("all end", async () => {
       await Promise.all(network.validators.map((validator) => validator.crash()));
       let peers = 0;
       for (const { core } of network.validators) {
@@ -71,8 +71,8 @@ export const outageOfAll: Scenario = {
       }
       return peers;
     });
-    find.tell("known peers that were forgotten", forgotten);
-    await story.pass(`nobody runs, ledger ${view.ledger}`, outage);
+    find.record("known peers that were forgotten", forgotten);
+    await progress.pass(`nobody runs, ledger ${view.ledger}`, outage);
     await measureGrowth(scene, network, await scene.start(network));
   },
 };

@@ -16,34 +16,34 @@ export const restart: Scenario = {
   name: "restart",
   title: "one of four Cores is restarted",
   play: async (scene) => {
-    const { find, story } = scene;
+    const { find, progress } = scene;
     const network = await scene.open({ count: 4, acceptsReloads: true });
     const view = new NetworkView(network);
     const first = await scene.start(network);
     await scene.healthy(view, first.at);
-    await story.until("each is asked for its config-reload", 60_000, () => view.reloads(first.at) >= 4);
+    await progress.until("each is asked for its config-reload", 60_000, () => view.reloads(first.at) >= 4);
     const [victim, ...others] = network.validators;
     if (!victim) throw new Error("there is no Core to restart");
     const own = new NetworkView(network, [victim]);
     const rest = new NetworkView(network, others);
-    await story.pass("agents are at rest", quiet);
+    await progress.pass("agents are at rest", quiet);
     const at = performance.now();
-    await story.during("it restarts", async () => {
+    await progress.during("it restarts", async () => {
       await victim.core.stop();
       await victim.core.start();
     });
     const answered = performance.now();
-    find.tellTime("away for", answered - at);
-    await story.until("all four are connected", 60_000, () => view.meshed(answered).length === 4);
+    find.recordTime("away for", answered - at);
+    await progress.until("all four are connected", 60_000, () => view.meshed(answered).length === 4);
     find.within("connected to all three, from its answer", performance.now() - answered, connectedWithin);
-    await story.until("it is asked for a config-reload", 120_000, () => own.reloads(answered) > 0);
+    await progress.until("it is asked for a config-reload", 120_000, () => own.reloads(answered) > 0);
     find.within("config-reload, from its answer", performance.now() - answered, healthyWithin);
-    await story.pass("all run on", watchedAfterRestart);
+    await progress.pass("all run on", watchedAfterRestart);
     find.equals("its config-reloads since", own.reloads(at), 1);
     find.equals("those of the others", rest.reloads(at), 0);
     find.equals("times that its agent notices the restart", victim.log.about("core.restarted", at).length, 1);
-    find.tell("dials by its agent", own.dials(at));
-    find.tell("dials of it by the others", rest.dials(at, victim.core.address));
+    find.record("dials by its agent", own.dials(at));
+    find.record("dials of it by the others", rest.dials(at, victim.core.address));
     find.none("of the others, agents that call a Core unhealthy", rest.unhealthy(at));
   },
 };
@@ -56,39 +56,39 @@ const patience = 120_000;
 const afterwards = 15_000;
 
 /** An agent checks a healthy Core every 30 s. Pause Core just before that, so that the check gets no response. */
-const lookIsNear = 27_000;
+const justBeforeCheck = 27_000;
 
 /** Pauses the first Core for `seconds`, and measures the recovery and the agents' reaction. */
-async function standStill(scene: Scene, network: PrivateNetwork, seconds: number): Promise<void> {
-  const { find, story } = scene;
+async function pauseCore(scene: Scene, network: PrivateNetwork, seconds: number): Promise<void> {
+  const { find, progress } = scene;
   const [victim, ...others] = network.validators;
   if (!victim) throw new Error("there is no Core to stop");
   const view = new NetworkView(network);
   const rest = new NetworkView(network, others);
   const label = (text: string): string => `${seconds} s: ${text}`;
-  await story.until(
-    "its agent is about to look",
+  await progress.until(
+    "its agent is about to check",
     40_000,
-    () => performance.now() - victim.core.askedAt > lookIsNear,
+    () => performance.now() - victim.core.askedAt > justBeforeCheck,
   );
   const stopped = performance.now();
   victim.core.pause();
-  await story.pass(`${victim.name} stands still`, seconds * 1_000);
+  await progress.pass(`${victim.name} stands still`, seconds * 1_000);
   const woken = performance.now();
   victim.core.resume();
   const meshed = async (): Promise<number> => {
     const count = (): number => view.meshed(woken).length;
-    await story.until("all four are connected", patience, () => count() === 4);
+    await progress.until("all four are connected", patience, () => count() === 4);
     return performance.now() - woken;
   };
   const healthy = async (): Promise<number> => {
     const { log } = victim;
     const isHealthy = (): boolean => log.about("core.healthy", woken).length > 0;
-    await story.until("its agent calls it healthy", patience, isHealthy);
+    await progress.until("its agent calls it healthy", patience, isHealthy);
     return performance.now() - woken;
   };
   const [connectedAfter, healthyAfter] = await Promise.all([meshed(), healthy()]);
-  await story.pass("all run on", afterwards);
+  await progress.pass("all run on", afterwards);
   const waited = victim.log.about("core.unhealthy", stopped);
   find.holds(
     label("what its agent says meanwhile"),
@@ -98,8 +98,8 @@ async function standStill(scene: Scene, network: PrivateNetwork, seconds: number
   );
   find.within(label("connected to all again"), connectedAfter, bars.connected);
   find.within(label("healthy again"), healthyAfter, bars.healthy);
-  find.tell(label("dials by its agent"), new NetworkView(network, [victim]).dials(stopped));
-  find.tell(label("dials of it by the others"), rest.dials(stopped, victim.core.address));
+  find.record(label("dials by its agent"), new NetworkView(network, [victim]).dials(stopped));
+  find.record(label("dials of it by the others"), rest.dials(stopped, victim.core.address));
   find.equals(label("config-reloads, of all four"), view.reloads(stopped), 0);
   find.none(label("of the others, agents that call a Core unhealthy"), rest.unhealthy(stopped));
 }
@@ -112,7 +112,7 @@ export const standstill: Scenario = {
     const view = new NetworkView(network);
     const { at } = await scene.start(network);
     await scene.healthy(view, at);
-    await scene.story.until("each is asked for its config-reload", 60_000, () => view.reloads(at) >= 4);
-    for (const seconds of [20, 70]) await standStill(scene, network, seconds);
+    await scene.progress.until("each is asked for its config-reload", 60_000, () => view.reloads(at) >= 4);
+    for (const seconds of [20, 70]) await pauseCore(scene, network, seconds);
   },
 };

@@ -43,13 +43,13 @@ async function open(scene: Scene, count: number, broken: ReadonlySet<string> = n
 }
 
 /** Runs the command and shows what it prints. Resolves with the reason why it stopped, or with "". */
-async function run({ story }: Scene, api: RolloutCluster, ...args: readonly string[]): Promise<string> {
+async function run({ progress }: Scene, api: RolloutCluster, ...args: readonly string[]): Promise<string> {
   const terminal = new RecordedTerminal();
   const show = (text: string): void => {
-    for (const line of text.trimEnd().split("\n")) story.say(`| ${line}`);
+    for (const line of text.trimEnd().split("\n")) progress.say(`| ${line}`);
   };
   terminal.stdout = show;
-  story.say(`$ kubectl stellar-peers rollout ${args.join(" ")}`);
+  progress.say(`$ kubectl stellar-peers rollout ${args.join(" ")}`);
   try {
     await rollout(["--yes", ...args], terminal, { clock: systemClock, open: () => ({ api }) });
     return "";
@@ -62,8 +62,8 @@ async function run({ story }: Scene, api: RolloutCluster, ...args: readonly stri
 
 /** The longest time without a new ledger on any Core, from `since` until now, in milliseconds. */
 function longestGap(network: PrivateNetwork, since: number): number {
-  const sightings = network.validators.flatMap((validator) => network.watch(validator).sightings);
-  const ledgers = [...Map.groupBy(sightings, ({ ledger }) => ledger).values()];
+  const observations = network.validators.flatMap((validator) => network.watch(validator).observations);
+  const ledgers = [...Map.groupBy(observations, ({ ledger }) => ledger).values()];
   const closes = ledgers.map((seen) => Math.min(...seen.map(({ at }) => at))).toSorted((a, b) => a - b);
   const times = [
     ...closes.slice(
@@ -90,16 +90,16 @@ export const rolloutOfAll: Scenario = {
   name: "rollout-all",
   title: "rollout restarts four validators that need three",
   play: async (scene) => {
-    const { find, story } = scene;
+    const { find, progress } = scene;
     const { cluster, network } = await open(scene, 4);
     const quietSince = performance.now();
-    await story.pass("a quiet run", 6 * oneLedger);
+    await progress.pass("a quiet run", 6 * oneLedger);
     const [quiet, since] = [longestGap(network, quietSince), performance.now()];
-    find.tellTime("longest gap between ledgers in a quiet run", quiet);
+    find.recordTime("longest gap between ledgers in a quiet run", quiet);
     const reason = await run(scene, cluster, "--restart=all", "--timeout=120s");
     find.none("reasons to stop", reason === "" ? [] : [reason]);
     find.equals("pods restarted", new Set(cluster.history).size, 4);
-    find.tellTime("the rollout took", performance.now() - since);
+    find.recordTime("the rollout took", performance.now() - since);
     find.within("longest gap during the rollout", longestGap(network, since), Math.round(quiet) + oneLedger);
   },
 };
@@ -108,7 +108,7 @@ export const rolloutWithOneDown: Scenario = {
   name: "rollout-one-down",
   title: "rollout restarts no healthy one of four validators while one is down",
   play: async (scene) => {
-    const { find, story } = scene;
+    const { find, progress } = scene;
     const { cluster, containers, network } = await open(scene, 4, new Set(["v04-0"]));
     const allUp = await record(network, containers);
     await cluster.crash("v04-0");
@@ -129,11 +129,11 @@ export const rolloutWithOneDown: Scenario = {
       cluster.history.join(),
       "only the one that is down",
     );
-    find.tellTime("longest gap between ledgers", longestGap(network, since));
+    find.recordTime("longest gap between ledgers", longestGap(network, since));
     if (process.env["UPDATE_GOLDEN"] !== "1") return;
     const file = new URL("../../cli/rollout/recordings/four-that-need-three.json", import.meta.url);
     await writeFile(file, `${JSON.stringify({ allUp, justStopped, oneDown }, null, 2)}\n`);
-    story.say("recorded the Cores' answers for test/cli/rollout");
+    progress.say("recorded the Cores' answers for test/cli/rollout");
   },
 };
 

@@ -13,12 +13,12 @@ export const silentPeers: Scenario = {
   name: "silent-peers",
   title: "three Cores, and five listed peers that accept connections and say nothing",
   play: async (scene) => {
-    const { find, story } = scene;
+    const { find, progress } = scene;
     const network = await scene.open({ count: 3, acceptsReloads: false });
     for (const name of silent) await network.addSilent(name);
     const view = new NetworkView(network);
     const { answered, at } = await scene.start(network);
-    await story.until(
+    await progress.until(
       "all three are connected",
       60_000,
       () => view.meshed(at).length === 3,
@@ -30,17 +30,17 @@ export const silentPeers: Scenario = {
       meshedWithin,
     );
     await scene.healthy(view, at);
-    find.tellTime("every agent calls its Core healthy, from the last answer", performance.now() - answered);
+    find.recordTime("every agent calls its Core healthy, from the last answer", performance.now() - answered);
     const healthy = performance.now();
-    await story.pass("they run on", watchedFor);
+    await progress.pass("they run on", watchedFor);
     find.none("agents that call a Core unhealthy", view.unhealthy(at));
     const calls = network.validators.reduce((sum, { log }) => sum + log.about("core.healthy", at).length, 0);
     find.equals("times that an agent calls its Core healthy", calls, 3);
     find.equals("connected to both others a minute later", view.meshed(healthy).length, 3);
     const dials = network.silent.reduce((sum, { port }) => sum + view.dials(healthy, `127.0.0.1:${port}`), 0);
-    find.tell("dials of the silent five in that minute, by all three agents", dials);
+    find.record("dials of the silent five in that minute, by all three agents", dials);
     const accepted = network.silent.reduce((sum, peer) => sum + peer.accepted, 0);
-    find.tell("connections that they accepted, in all", accepted);
+    find.record("connections that they accepted, in all", accepted);
   },
 };
 
@@ -51,24 +51,26 @@ export const wrongPassphrase: Scenario = {
   name: "wrong-passphrase",
   title: "a fifth Core is listed with four of a network, and is on another",
   play: async (scene) => {
-    const { find, story } = scene;
+    const { find, progress } = scene;
     const network = await scene.open({ count: 4, acceptsReloads: true });
     const rest = new NetworkView(network, [...network.validators]);
     const first = await scene.start(network);
     await scene.healthy(rest, first.at);
-    const stranger = await story.during("a database is made", () =>
+    const stranger = await progress.during("a database is made", () =>
       network.add("v05", "another network ; 2026"),
     );
     const { at } = await scene.start(network, [stranger]);
-    await story.pass(`all five run, ledger ${rest.ledger}`, watchedFor);
+    await progress.pass(`all five run, ledger ${rest.ledger}`, watchedFor);
     const said = stranger.log
       .about("network.mismatch", at)
       .filter(({ reason }) => reason === "network-mismatch");
     find.equals("times that its agent says network-mismatch", said.length, 1);
     find.equals("dials and config-reloads that its agent asks for", stranger.core.requests.length, 0);
-    const connected = network.watch(stranger).sightings.some((sighting) => sighting.connected.length > 0);
+    const connected = network
+      .watch(stranger)
+      .observations.some((observation) => observation.connected.length > 0);
     find.holds("anybody is ever connected to it", !connected, connected ? "yes" : "no", "no");
-    find.tell("dials of it by the four agents in a minute", rest.dials(at, stranger.core.address));
+    find.record("dials of it by the four agents in a minute", rest.dials(at, stranger.core.address));
     find.none("of the four, agents that call a Core unhealthy", rest.unhealthy(at));
     const oldest = rest.oldest(at);
     find.holds("oldest last ledger of the four", oldest < tooOld, `${oldest} s`, `under ${tooOld} s`);

@@ -20,7 +20,7 @@ export const takenSlots: Scenario = {
   name: "taken-slots",
   title: "others have taken the outbound slots of three Cores, until these prefer each other's keys",
   play: async (scene) => {
-    const { find, story } = scene;
+    const { find, progress } = scene;
     const network = await scene.open({ count: 3, acceptsReloads: false });
     const [...validators] = network.validators;
     const view = new NetworkView(network, validators);
@@ -29,7 +29,7 @@ export const takenSlots: Scenario = {
     for (const { core } of validators) await core.reconfigure({ outboundSlots: slots, knownPeers });
     await Promise.all(network.validators.map(({ core }) => core.start()));
     const peersOf = (validator: Validator): number => network.watch(validator).last()?.connected.length ?? 0;
-    await story.until("others take all slots", 60_000, () =>
+    await progress.until("others take all slots", 60_000, () =>
       validators.every((each) => peersOf(each) >= slots),
     );
     const at = performance.now();
@@ -38,26 +38,26 @@ export const takenSlots: Scenario = {
       validator.startAgent();
     }
     await scene.healthy(view, at);
-    await story.pass("agents try", refusedFor);
-    find.tell("dials", view.dials(at));
+    await progress.pass("agents try", refusedFor);
+    find.record("dials", view.dials(at));
     find.equals("connections between the three", view.connections(), 0);
     const refused = validators.map(refusedBy).reduce((sum, count) => sum + count, 0);
     find.equals("connections that agents miss for want of a slot", refused, validators.length * slots);
 
     const preferredKeys = validators.map(({ core }) => core.publicKey);
-    await story.during("they restart, and prefer each other", async () => {
+    await progress.during("they restart, and prefer each other", async () => {
       await Promise.all(validators.map(({ core }) => core.stop()));
       await Promise.all(validators.map(({ core }) => core.reconfigure({ preferredKeys })));
       await Promise.all(validators.map(({ core }) => core.start()));
     });
     const answered = performance.now();
-    await story.until("the three are connected", 60_000, () => view.meshed(answered).length === 3);
+    await progress.until("the three are connected", 60_000, () => view.meshed(answered).length === 3);
     find.within(
       "connected, once preferred, from the last answer",
       performance.now() - answered,
       connectedWithin,
     );
-    await story.pass("they run on", refusedFor);
+    await progress.pass("they run on", refusedFor);
     find.equals("connections between the three", view.connections(), 3);
   },
 };

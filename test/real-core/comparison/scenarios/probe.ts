@@ -5,7 +5,7 @@ import type { Comparison } from "../Comparison.ts";
 import { type HostedCore, peerPort } from "../HostedCore.ts";
 import { passphrase, type World } from "../World.ts";
 
-/** What the agent's HELLO makes of a Core. */
+/** What the agent learns about a Core from its HELLO. */
 async function ask(core: HostedCore, network = passphrase): Promise<string> {
   try {
     const id = await askNodeId(core.address, network, AbortSignal.timeout(30_000));

@@ -90,7 +90,7 @@ async function refuse(world: World, agents: Fleet["agents"], settings: Settings)
 }
 
 /** A scenario in which this setting of Core keeps validators apart, whatever their agents drop. */
-function inVain(name: string, title: string, setting: string, settings: Settings): Comparison {
+function keptApartBy(name: string, title: string, setting: string, settings: Settings): Comparison {
   const play = async (world: World, agents: Fleet["agents"]) => {
     const { said, ...result } = await refuse(world, agents, settings);
     return { ...result, refused: said.length, named: said.filter((line) => line.includes(setting)).length };
@@ -127,14 +127,14 @@ function inVain(name: string, title: string, setting: string, settings: Settings
   };
 }
 
-export const preferredOnly = inVain(
+export const preferredOnly = keptApartBy(
   "preferred-only",
   "three validators accept only the public peers that they prefer, for ten minutes",
   "PREFERRED_PEERS_ONLY",
   (publicPeers) => ({ preferredOnly: true, preferredPeers: publicPeers.slice(0, slots) }),
 );
 
-export const inboundFull = inVain(
+export const inboundFull = keptApartBy(
   "inbound-full",
   "public peers hold all slots of three validators, the inbound ones too, for ten minutes",
   "MAX_ADDITIONAL_PEER_CONNECTIONS",
