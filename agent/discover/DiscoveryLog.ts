@@ -65,7 +65,9 @@ export class DiscoveryLog {
     }
     const change = describeChange(before, after);
     const { addedCount, removedCount } = change;
-    const sentence = `the API shows ${count} peers now: ${addedCount} added, ${removedCount} removed`;
+    const what =
+      addedCount + removedCount > 0 ? `${addedCount} added, ${removedCount} removed` : "an entry changed";
+    const sentence = `the API shows ${count} peers now: ${what}`;
     this.#log.info({ event: "discovery.changed", count, ...change }, sentence);
   }
 
