@@ -3,7 +3,7 @@ import { annotations } from "../../lib/contract/names.ts";
 import {
   noDropReasons,
   type RefusalReason,
-  refusalCures,
+  cureFor,
   refusalReasons,
 } from "../../lib/contract/status/statusCodes.ts";
 import type { Finding } from "../Finding.ts";
@@ -65,7 +65,7 @@ function findingOf(pod: string, peer: ReportedPeer): Finding | undefined {
     : "";
   const name = [peer.cluster, peer.namespace, peer.name].filter(Boolean).join("/");
   const steps = [
-    refusalCures[reason],
+    cureFor(reason, noDrop),
     ...(fixedByKeys.has(code) ? ["kubectl stellar-peers status prints the PREFERRED_PEER_KEYS line"] : []),
     ...(noDrop === "disabled"
       ? [

@@ -3,7 +3,7 @@ import type { PeerRefusal } from "../../../lib/contract/status/AgentStatus.ts";
 import {
   type DropReason,
   type NoDropReason,
-  refusalCures,
+  cureFor,
   type RefusalReason,
 } from "../../../lib/contract/status/statusCodes.ts";
 import type { AgentSettings } from "../../agentSettings.ts";
@@ -58,7 +58,7 @@ const pace = { near: 500, following: 2_000 };
 function makeRefusal(reason: RefusalReason, noDrop?: NoDropReason, backoff = 0): PeerRefusal {
   return {
     reason,
-    cure: refusalCures[reason],
+    cure: cureFor(reason, noDrop),
     ...(noDrop !== undefined && { noDrop }),
     ...(noDrop === "backoff" && { retryInSeconds: Math.ceil(backoff / 1_000) }),
   };

@@ -112,7 +112,7 @@ export const refusalReasons = {
 export type RefusalReason = keyof typeof refusalReasons;
 
 /** What the operator can do about each refusal. */
-export const refusalCures: Readonly<Record<RefusalReason, string>> = {
+const refusalCures: Readonly<Record<RefusalReason, string>> = {
   "slots-full": "add its key to PREFERRED_PEER_KEYS, or raise TARGET_PEER_CONNECTIONS",
   "preferred-only": "add its key to PREFERRED_PEER_KEYS",
   "remote-full":
@@ -125,6 +125,14 @@ export const refusalCures: Readonly<Record<RefusalReason, string>> = {
   "shared-id": "stop the former pod",
   unknown: "see the logs of both Cores; if slots are full, add each key to the other's PREFERRED_PEER_KEYS",
 };
+
+/** Core's own refusal hides the other side's. If drops did not help, a free slot may not be enough. */
+export function cureFor(reason: RefusalReason, noDrop: string | undefined): string {
+  const mayBeBoth = reason === "slots-full" && noDrop === "backoff";
+  return mayBeBoth
+    ? `${refusalCures[reason]}; if it is still refused, then ${refusalCures["remote-full"]}`
+    : refusalCures[reason];
+}
 
 /** Why the agent drops a connection. */
 export const dropReasons = {

@@ -142,6 +142,15 @@ describe("an agent whose Core has no free outbound slot", () => {
     assert.deepEqual([dropped(), why("v2")], [[], ["unknown", undefined]]);
   });
 
+  it("names the other side's slots for a validator that got no drop because two others had failed", async () => {
+    await crowded({ siblings: { inboundSlots: 0 }, validators: 4, slots: 8 });
+    scene.publish().run();
+    await scene.clock.advance(5 * minute);
+    const refusals = ["v2", "v3", "v4"].map((name) => peer(name)?.refusal);
+    assert.ok(refusals.some((refusal) => refusal?.reason === "slots-full"));
+    for (const refusal of refusals) assert.match(refusal?.cure ?? "", /MAX_ADDITIONAL_PEER_CONNECTIONS/);
+  });
+
   const futile: readonly (readonly [string, Crowding, string])[] = [
     ["the other side's inbound slots are full", { siblings: { inboundSlots: 0 } }, "remote-full"],
     [
