@@ -2,7 +2,7 @@ import { names } from "../lib/contract/names.ts";
 import { resourcePath } from "../lib/kube/http/resourcePath.ts";
 import { clusterHelp, clusterOptions, openCluster } from "./cluster/openCluster.ts";
 import type { Command } from "./Command.ts";
-import { readLogLine } from "./LogLine.ts";
+import { readLogLine } from "./readLogLine.ts";
 import { parseOptions } from "./parseOptions.ts";
 import { readPodReference } from "./PodReference.ts";
 import type { Terminal } from "./Terminal.ts";
