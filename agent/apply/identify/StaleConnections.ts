@@ -46,6 +46,11 @@ interface Origin {
   /** When the connection was first seen, and when the validator was first seen to have left, in monotonic milliseconds. */
   readonly seenAt: number;
   leftAt?: number | undefined;
+  /**
+   * The connection has the pod's address, or the pod answered with its node id after it was made. Until then it may
+   * lead to a newer pod, which Core can reach before the API shows it.
+   */
+  isConfirmed: boolean;
 }
 
 interface StaleOptions {
@@ -67,6 +72,9 @@ interface Listing {
 
 /** In milliseconds. The new Core is cut off until it is found, and a lost node never answers. */
 const probes = { deadline: 2_000, refresh: 10_000, retry: { initial: 1_000, maximum: 1_000 } };
+
+/** In milliseconds. A pod's own address may be out of reach for good. */
+const confirmations = { refresh: 600_000, retry: { initial: 5_000, maximum: 600_000 } };
 
 /** Milliseconds after which a connection is known to be alive. Dead ones lasted 68 to 140 s (measured, 27.1.0). */
 const survival = 300_000;
@@ -99,28 +107,29 @@ export class StaleConnections {
   /** By node id. */
   readonly #origins = new Map<string, Origin>();
   readonly #ids: Lookups<string>;
+  /** The node ids at the pods of unconfirmed origins. */
+  readonly #confirmations: Lookups<string>;
   /** Planned validators of the agent's namespace without a connection, as of the last reconcile. */
   #unconnected: readonly AnyPeer[] = [];
   #passphrase = "";
 
   constructor(options: StaleOptions) {
     this.#options = options;
-    this.#ids = new Lookups({
-      ...options,
-      ...probes,
-      lookUp: (key, signal) =>
-        options.probe.identify(key.slice(key.indexOf(" ") + 1), this.#passphrase, signal),
-    });
+    const lookUp = (key: string, signal: AbortSignal): Promise<string> =>
+      options.probe.identify(key.slice(key.indexOf(" ") + 1), this.#passphrase, signal);
+    this.#ids = new Lookups({ ...options, ...probes, lookUp });
+    this.#confirmations = new Lookups({ ...options, ...confirmations, lookUp });
   }
 
   /** Runs until the signal aborts, then rejects with its reason. */
-  run(signal: AbortSignal): Promise<void> {
-    return this.#ids.run(signal);
+  async run(signal: AbortSignal): Promise<void> {
+    await Promise.all([this.#ids.run(signal), this.#confirmations.run(signal)]);
   }
 
   /** While Core's connections are unknown, none is stale and no lookup runs. */
   pause(): readonly StaleConnection[] {
     this.#ids.want([]);
+    this.#confirmations.want([]);
     return [];
   }
 
@@ -133,17 +142,19 @@ export class StaleConnections {
     for (const [id, origin] of this.#origins) {
       const connection = connections.find((each) => each.id === id && each.address === origin.address);
       const isReplaced = (connection?.ageSeconds ?? Infinity) + ageTolerance < (now - origin.seenAt) / 1_000;
+      origin.isConfirmed ||= this.#confirmations.get(confirmationKey(id, origin)).value === id;
       if (!connection || isReplaced) this.#origins.delete(id);
-      else if (hasLeft(origin, listing)) {
+      else if (!hasLeft(origin, listing)) origin.leftAt = undefined;
+      else if (origin.isConfirmed) {
         origin.leftAt ??= now;
         const found = this.#examine(connection, origin, listing, asked);
         if (!found) continue;
-        const isAlive = found.verdict === "duplicate" ? !isTwoPods(found) : now - origin.leftAt >= survival;
-        if (isAlive) this.#origins.delete(id);
+        if (isAlive(found, listing, now - origin.leftAt)) this.#origins.delete(id);
         else stale.push(found);
-      } else origin.leftAt = undefined;
+      } else this.#origins.delete(id);
     }
     this.#ids.want(asked);
+    this.#confirmations.want(this.#unconfirmed());
     return stale;
   }
 
@@ -152,7 +163,7 @@ export class StaleConnections {
    * agent's namespace only a connection at the pod's own address counts: the agent can probe that address later.
    */
   remember(targets: readonly PeerTarget[], listing: Pick<Listing, "podAddresses">): void {
-    const { clock, settings } = this.#options;
+    const { clock, onChange, settings } = this.#options;
     const unconnected: AnyPeer[] = [];
     for (const { connection, peer, planned } of targets) {
       if (peer.nodeType === "External" || isNamed(peer)) continue;
@@ -166,10 +177,21 @@ export class StaleConnections {
       const known = this.#origins.get(id);
       // The mounted list does not make the agent forget a pod's address.
       if (known && (known.peer === peer || podAddress === peer.peerString)) continue;
-      if (id !== "" && (isOwn || address === podAddress))
-        this.#origins.set(id, { peer, podAddress, address, seenAt: known?.seenAt ?? clock.monotonic() });
+      if (id === "" || (!isOwn && address !== podAddress)) continue;
+      const isSamePod = known?.podAddress === podAddress;
+      const isConfirmed = address === podAddress || (isSamePod && known.isConfirmed);
+      const seenAt = known?.seenAt ?? clock.monotonic();
+      this.#origins.set(id, { peer, podAddress, address, seenAt, isConfirmed });
+      // The next reconcile asks the pod.
+      if (!isConfirmed && !known) onChange();
     }
     this.#unconnected = unconnected;
+  }
+
+  #unconfirmed(): readonly string[] {
+    const keys: string[] = [];
+    for (const [id, origin] of this.#origins) if (!origin.isConfirmed) keys.push(confirmationKey(id, origin));
+    return keys;
   }
 
   /** Adds the keys that it needs answers for to `asked`. Undefined while no pod may be the successor. */
@@ -195,6 +217,18 @@ export class StaleConnections {
     const verdict = !moved || isOldAlive === undefined ? "unproven" : isOldAlive ? "duplicate" : "dead";
     return { connection, former, successor: moved ?? same, verdict };
   }
+}
+
+/** An answer counts for one connection only. */
+function confirmationKey(id: string, { podAddress, seenAt }: Origin): string {
+  return `${id}@${seenAt} ${podAddress}`;
+}
+
+/** True if the connection leads to the validator's present Core. `sinceLeft` is in milliseconds. */
+function isAlive(found: StaleConnection, listing: Listing, sinceLeft: number): boolean {
+  const { connection, successor, verdict } = found;
+  if (successor && podAddressOf(successor, listing) === connection.address) return true;
+  return verdict === "duplicate" ? !isTwoPods(found) : sinceLeft >= survival;
 }
 
 /** Two addresses of another cluster, or two advertised ones, may lead to one Core. */

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { afterEach, describe, it } from "node:test";
 import { coreFailure } from "../../../agent/core/readAnswer.ts";
+import type { Peer } from "../../../lib/contract/Peer.ts";
 import type { CoreModelOptions } from "../../lab/fake-core/CoreModel.ts";
 import { PublicPeers } from "../../lab/fake-core/PublicPeers.ts";
 import { ApplierScene, type ApplierSceneOptions } from "../../lab/scenes/ApplierScene.ts";
@@ -274,6 +275,58 @@ describe("an agent whose peer returns at a new address", () => {
     await scene.clock.advance(3_000);
     assert.deepEqual([dropped(), peer("v2")?.state], [[advertised.peerString], "connected"]);
   });
+});
+
+describe("an agent whose Core reaches a new pod before the API shows it", () => {
+  const podAt = (subnet: number) => makeValidator(2, { ip: `10.0.${subnet}.2` });
+  const [first, second, third] = [podAt(0), podAt(1), podAt(2)];
+  const advertised = makeValidator(2, { ip: "203.0.113.2" });
+  const service = "10.96.0.2:11625";
+  const show = (pod: Peer) => scene.publish([makeValidator(1), pod]);
+
+  function showAdvertised(pod: Peer): void {
+    const podAddresses = new Map([[advertised.peerString, pod.peerString]]);
+    scene.view.see([makeValidator(1), advertised], { podAddresses });
+    scene.applier.notify();
+  }
+
+  const ways = [
+    ["at the pod's address", second.peerString, show, [second]],
+    ["through a Service that no list has", service, show, [second]],
+    ["at an advertised address", advertised.peerString, showAdvertised, [second]],
+    ["after two moves", third.peerString, show, [second, third]],
+    ["through a Service after two moves", service, show, [second, third]],
+  ] as const;
+  for (const [how, address, publish, pods] of ways)
+    it(`keeps the live connection ${how}, and drops it once it is dead`, async () => {
+      scene = new ApplierScene({ validators: 2, environment: { DROP_PEERS: "dead" } });
+      let pod = first;
+      const moveTo = (next: Peer) => {
+        pod = next;
+        return scene.join(next, { key: "v2", passive: true });
+      };
+      for (const front of [service, advertised.peerString]) scene.network.route(front, () => pod.peerString);
+      // The agent learns the node id from a pod that refuses its Core.
+      const former = scene.join(first, { passive: true, inboundSlots: 0 });
+      scene.core.start();
+      publish(first);
+      await scene.run().clock.advance(minute);
+      former.stop();
+      const present = moveTo(pods.at(-1) ?? second);
+      scene.network.connect(scene.core, address);
+      await scene.clock.advance(40_000);
+      for (const each of pods) {
+        publish(each);
+        await scene.clock.advance(10_000);
+      }
+      assert.deepEqual([dropped(), peer("v2")?.state], [[], "connected"]);
+
+      scene.network.vanish(present);
+      moveTo(podAt(3));
+      publish(pod);
+      await scene.clock.advance(3_000);
+      assert.deepEqual([dropped(), peer("v2")?.state], [[address], "connected"]);
+    });
 });
 
 describe("the agent of a returning validator", () => {
