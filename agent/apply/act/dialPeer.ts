@@ -18,10 +18,11 @@ export async function dialPeer(
   history.lastStepAt = clock.monotonic();
   metrics.dialed(result.ok ? "asked" : "failed");
   if (result.ok) {
+    history.dialError = undefined;
     log.debug({ event: "core.connect", peer: peerString }, `asked Core to connect to ${peerString}`);
     return;
   }
-  history.lastError = `connect to ${peerString}: ${result.reason}, ${result.detail}`;
+  history.dialError = `connect to ${peerString}: ${result.reason}, ${result.detail}`;
   const fields = { event: "core.connect.failed", peer: peerString, reason: result.reason } as const;
-  log[isFirst ? "warn" : "debug"](fields, `could not ask Core to ${history.lastError}`);
+  log[isFirst ? "warn" : "debug"](fields, `could not ask Core to ${history.dialError}`);
 }

@@ -18,6 +18,7 @@ export async function reloadConfig(
   history.attempts.reloaded(mounted, state, now);
   history.lastStepAt = now;
   history.reloadFailingSince = state === "failed" ? (history.reloadFailingSince ?? now) : undefined;
+  history.reloadError = undefined;
   metrics.reloaded(state);
   if (result.ok) {
     log.info({ event: "core.reloaded" }, "Core accepted a config-reload");
@@ -29,10 +30,10 @@ export async function reloadConfig(
     if (state !== before) log.info({ event: "core.reload.unsupported" }, message);
     return;
   }
-  history.lastError = `config-reload: ${result.reason}, ${result.detail}`;
+  history.reloadError = `config-reload: ${result.reason}, ${result.detail}`;
   if (now - (history.reloadFailingSince ?? now) >= longFailing) {
-    const note = `Core's config-reload has failed for over ten minutes, last error: ${history.lastError}`;
+    const note = `Core's config-reload has failed for over ten minutes, last error: ${history.reloadError}`;
     events?.record({ type: "Warning", reason: "ReloadFailing", action: "Reload", note });
   }
-  if (state !== before) log.warn({ event: "core.reload.failed", reason: result.reason }, history.lastError);
+  if (state !== before) log.warn({ event: "core.reload.failed", reason: result.reason }, history.reloadError);
 }

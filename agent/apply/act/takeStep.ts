@@ -15,7 +15,7 @@ export async function takeStep(
   history: CoreHistory,
   signal: AbortSignal,
 ): Promise<void> {
-  if (isSettled) history.lastError = undefined;
+  if (isSettled) history.dialError = history.reloadError = undefined;
   if (measured !== undefined) {
     const before = await sampleSlots(connections, options, history, signal);
     if (before) history.refusals.dialed(measured, before);

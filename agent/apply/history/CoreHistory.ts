@@ -29,7 +29,9 @@ export class CoreHistory {
   passphrase: string | undefined;
   /** When Core last answered a dial or a config-reload. */
   lastStepAt = -Infinity;
-  lastError: string | undefined;
+  /** Why the last dial failed, and why the last config-reload did. Each lasts until its command works again. */
+  dialError: string | undefined;
+  reloadError: string | undefined;
   reloadFailingSince: number | undefined;
 
   constructor(random: Random, onBackoff: (notice: BackoffNotice) => void) {
@@ -51,7 +53,7 @@ export class CoreHistory {
 
 /** The history without the means to change it. */
 export interface ReadonlyHistory extends Readonly<
-  Pick<CoreHistory, "quorumSet" | "nextSampleAt" | "lastError">
+  Pick<CoreHistory, "quorumSet" | "nextSampleAt" | "dialError" | "reloadError">
 > {
   readonly attempts: Pick<CoreAttempts, "reload" | "dial" | "at" | "next">;
   readonly refusals: Pick<Refusals, "get">;

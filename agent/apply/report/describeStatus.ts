@@ -33,6 +33,6 @@ export function describeStatus(
     otherNetworks,
     usurping: claimants.map(({ namespace, name }) => `${namespace}/${name}`),
     special: special.map(({ namespace, name, peerString }) => `${namespace}/${name} at ${peerString}`),
-    lastError: history.lastError,
+    lastError: history.dialError ?? history.reloadError,
   };
 }

@@ -97,6 +97,26 @@ describe("an applier restrains itself:", () => {
     assert.deepEqual([scene.isConfirmed(), scene.status().lastError], [true, undefined]);
   });
 
+  for (const command of ["connect", "configReload"] as const)
+    it(`the error of ${command} disappears when it works again, beside a peer that refuses Core`, async () => {
+      const wrap = (core: CoreApi, scene: ApplierScene): Partial<CoreApi> => ({
+        [command]: (...parameters: never[]) =>
+          scene.clock.monotonic() < 3 * minute
+            ? Promise.resolve({ ok: false, reason: "broken", detail: "ECONNRESET" })
+            : Reflect.apply(core[command], core, parameters),
+      });
+      const scene = await open({ wrap }).startHealthy();
+      scene.join(makeValidator(4), { passive: true, inboundSlots: 0 });
+      scene.publish().mount().run();
+      await scene.clock.advance(2 * minute);
+      for (let second = 0; second < 50; second += 1) {
+        await scene.clock.advance(1_000);
+        assert.match(scene.status().lastError ?? "", /ECONNRESET/);
+      }
+      await scene.clock.advance(15 * minute);
+      assert.deepEqual([scene.isConfirmed(), scene.status().lastError], [false, undefined]);
+    });
+
   it("a Core that is down is reported once", async () => {
     const scene = open().publish().run();
     await scene.clock.advance(5 * minute);
