@@ -127,7 +127,9 @@ export class ClusterObserver {
     return this.#counted;
   }
 
-  /** True for errors that are answers: no StellarNodes with `auto`, and no right to the static peers of an older chart. */
+  /**
+   * True for errors that are answers: no StellarNodes with `auto`, and no right to the static peers of an older chart.
+   */
   isExpected(kind: string, { status }: ApiError): boolean {
     if (kind === "ConfigMap") return status === 403;
     return kind === "StellarNode" && status === 404 && this.#settings.discoverySource === "auto";

@@ -67,8 +67,8 @@ const longestSelector = 5_000;
 const serviceName = /^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/;
 
 /**
- * The slices of Services that have the name of one of these StellarNodes. Such a Service needs no label. The watches are
- * `longLived` if other watches already deliver the pods of all these nodes.
+ * The slices of Services that have the name of one of these StellarNodes. Such a Service needs no label. The watches
+ * are `longLived` if other watches already deliver the pods of all these nodes.
  */
 export function slicesNamedAfter(nodes: readonly ObservedNode[], longLived: boolean): readonly Watch[] {
   const names = [...new Set(nodes.map(({ name }) => name))].filter((name) => serviceName.test(name));

@@ -31,8 +31,8 @@ export class Publisher {
 
   /**
    * Publishes until the signal aborts, then resolves. Rejects with a StepDownError if the server has refused the list
-   * for a minute, or this agent has been unable to read for two: the caller should then step down for the time given in the
-   * error.
+   * for a minute, or this agent has been unable to read for two: the caller should then step down for the time given in
+   * the error.
    */
   async lead(term: ElectionTerm, signal: AbortSignal): Promise<void> {
     this.#report({ epoch: term.epoch });

@@ -10,16 +10,12 @@ import { freshFor } from "../PeerView.ts";
 import type { ConfigMapClient } from "./ConfigMapClient.ts";
 import { NetworkNames } from "./NetworkNames.ts";
 import { type PublicationPlan, type ShrinkCheck, planPublication, spacingAfter } from "./planPublication.ts";
+import { PublicationRefusedError } from "./PublicationRefusedError.ts";
 import type { PublisherLog } from "./PublisherLog.ts";
 import type { PublisherStatusChange } from "./PublisherStatusChange.ts";
 import type { PublisherOptions, TermMemory } from "./PublisherOptions.ts";
 import type { StoredDocument } from "./readStoredDocument.ts";
 import { StoredList } from "./StoredList.ts";
-
-/** The API server keeps refusing the list (`cause` is the ApiError). Another candidate may have the missing rights. */
-export class PublicationRefusedError extends StepDownError {
-  override readonly name = "PublicationRefusedError";
-}
 
 interface PublishingTermOptions {
   readonly publisher: PublisherOptions;

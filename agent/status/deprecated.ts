@@ -46,7 +46,10 @@ interface DeprecatedInfo extends CoreInfo {
   readonly ledgerAge: number;
 }
 
-/** Adds the deprecated fields of `/status`. Peers have a revision only while the mounted list has the same hash, or differs only in the networks that the leader has named. */
+/**
+ * Adds the deprecated fields of `/status`. Peers have a revision only while the mounted list has the same hash, or
+ * differs only in the networks that the leader has named.
+ */
 export function withDeprecatedFields(status: AgentStatus): AgentStatus & DeprecatedStatus {
   const { apply, discovery, file, peers } = status;
   const isNamedOnly =

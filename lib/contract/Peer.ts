@@ -13,7 +13,10 @@ export interface Peer {
   readonly peerString: string;
   /** The network's name in lower case: `mainnet`, `testnet`, …. Empty if it is not known. */
   readonly network: string;
-  /** Deprecated: the name that its StellarNode or label states, if that is another. No field of peers.json; see formerList.ts. */
+  /**
+   * Deprecated: the name that its StellarNode or label states, if it differs. Not a field of peers.json; see
+   * formerList.ts.
+   */
   readonly statedNetwork?: string;
   /** If known. */
   readonly networkPassphrase?: string;
@@ -41,8 +44,8 @@ export function tenantOf({
 }
 
 /**
- * The pods that may run a StellarNode's validator. A blue/green upgrade moves it to the second one (Stellar-K8s 7397825,
- * blue_green_core.rs).
+ * The pods that may run a StellarNode's validator. A blue/green upgrade moves it to the second one (Stellar-K8s
+ * 7397825, blue_green_core.rs).
  */
 export function podsOfNode(name: string): readonly [string, string] {
   return [`${name}-0`, `${name}-green-0`];

@@ -1,6 +1,6 @@
 /**
- * Deprecated: compatibility with format 1 of the list, which named each network as its StellarNode or label did (`custom`,
- * `pubnet`). Format 2 names it by its passphrase (`custom-HASH`, `mainnet`).
+ * Deprecated: compatibility with format 1 of the list, which named each network as its StellarNode or label did
+ * (`custom`, `pubnet`). Format 2 names it by its passphrase (`custom-HASH`, `mainnet`).
  *
  * An agent of format 1 dials nobody unless the list and the StellarNode agree on the name (0eaf7cd,
  * decideOwnNetwork.ts). An agent of format 2 dials by either name, but reports a list with the stated names as

@@ -52,7 +52,9 @@ export class KubeConfigConnection implements KubeConnection {
   }
 }
 
-/** client-node's credentials for the current context: certificates, authentication headers, and an agent for its proxy. */
+/**
+ * client-node's credentials for the current context: certificates, authentication headers, and an agent for its proxy.
+ */
 export async function readCredentials(config: KubeConfig): Promise<Required<KubeCredentials>> {
   const options: RequestOptions = {};
   await config.applyToHTTPSOptions(options);

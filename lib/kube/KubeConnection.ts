@@ -25,7 +25,9 @@ export interface KubeCredentials {
 export interface KubeConnection {
   /** Its path is prepended to the path of each call. */
   readonly server: URL;
-  /** Getting credentials may wait for a user to sign in. No deadline applies, and errors reach the caller as they are. */
+  /**
+   * Getting credentials may wait for a user to sign in. No deadline applies, and errors reach the caller as they are.
+   */
   readonly interactive?: boolean;
   /** Current credentials, at most a minute behind their files. Rejects if the files can't be read. */
   credentials(): Promise<KubeCredentials>;

@@ -115,7 +115,9 @@ function findSlices(
   );
 }
 
-/** Plans the StellarNodes. If one omits a value, the `services` in front of its pod or the pod's label may supply it. */
+/**
+ * Plans the StellarNodes. If one omits a value, the `services` in front of its pod or the pod's label may supply it.
+ */
 function planNodes(place: Namespace, services: readonly ServiceEntry[]): Gathered<Entry> {
   const { networks, nodes, selected, slices } = place;
   if (nodes.length === 0) return gather([]);

@@ -65,8 +65,8 @@ function findPodAddresses(
 }
 
 /**
- * Derives the list, and a reason for each StellarNode, Service or pod that is not in it. The order of the input does not
- * matter. Peers are in document order, omissions are sorted by namespace and name. Only counted namespaces are
+ * Derives the list, and a reason for each StellarNode, Service or pod that is not in it. The order of the input does
+ * not matter. Peers are in document order, omissions are sorted by namespace and name. Only counted namespaces are
  * considered, besides linked clusters; static peers always count, even if another entry claims their address. If the
  * list is too large for a ConfigMap, fitList cuts it.
  */

@@ -17,8 +17,8 @@ export function isValidator(nodeType: string | undefined): boolean {
 export const defaultPeerPort = 11_625;
 
 /**
- * A validator's StellarNode has one pod (Stellar-K8s, crd/stellar_node.rs). Its Service also selects read replicas and the
- * Jobs that make snapshots (read_pool.rs, oci_snapshot.rs).
+ * A validator's StellarNode has one pod (Stellar-K8s, crd/stellar_node.rs). Its Service also selects read replicas and
+ * the Jobs that make snapshots (read_pool.rs, oci_snapshot.rs).
  */
 function pickValidator(
   name: string,

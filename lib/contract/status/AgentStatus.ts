@@ -219,7 +219,9 @@ export interface PeeringProblems {
   /** Absent while the validator is listed, and for a Core that is not a validator. */
   readonly omission?: OwnOmission | undefined;
   readonly noPeers?: NoPeers | undefined;
-  /** Validators whose network is unknown and whose Cores don't answer, as `NAMESPACE/NAME at IP:PORT: WHY`. At most 20. */
+  /**
+   * Validators whose network is unknown and whose Cores don't answer, as `NAMESPACE/NAME at IP:PORT: WHY`. At most 20.
+   */
   readonly unidentified?: readonly string[];
   readonly sharedNodeIds?: readonly SharedNodeId[];
   readonly sharedAddresses?: readonly SharedAddress[];

@@ -69,10 +69,10 @@ interface LeaderElectorOptions {
  * once. If the watch dies unnoticed, the Lease seems to expire; the attempt to take it then fails with a conflict,
  * and the candidate reads the Lease again. After two lease durations without a renewal, the watch is reopened.
  *
- * A process that should not be a candidate (`isCandidate`) does not watch the Lease; see Standby. It becomes a candidate
- * if nobody renews the Lease, until another process leads. Without a live candidate, a crashed or released leader is
- * replaced within 75 s plus jitter; with one, within leaseDuration plus jitter. A leader that should no longer be a
- * candidate leads until it loses the Lease.
+ * A process that should not be a candidate (`isCandidate`) does not watch the Lease; see Standby. It becomes a
+ * candidate if nobody renews the Lease, until another process leads. Without a live candidate, a crashed or released
+ * leader is replaced within 75 s plus jitter; with one, within leaseDuration plus jitter. A leader that should no
+ * longer be a candidate leads until it loses the Lease.
  */
 export class LeaderElector {
   readonly #options: LeaderElectorOptions;

@@ -60,8 +60,8 @@ function compareReadings(
 
 /**
  * A process that is not a candidate. Instead of watching the Lease, it reads it once a minute. The start is random, so
- * that a fleet spreads its requests. If a read does not show whether the holder renews, it reads again
- * after leaseDuration.
+ * that a fleet spreads its requests. If a read does not show whether the holder renews, it reads again after
+ * leaseDuration.
  *
  * If the Lease did not change between two reads, no leader renews it and no candidate took it. This is noticed after at
  * most 75 s: up to a minute until the next check, plus 15 s for the second read. An edit of its metadata in those 15 s,

@@ -21,7 +21,9 @@ interface ListAnswer {
   readonly items: readonly unknown[] | null;
 }
 
-/** Throws an ApiError if the answer is not a list: a gateway, or another cluster's API server, may answer with any JSON. */
+/**
+ * Throws an ApiError if the answer is not a list: a gateway, or another cluster's API server, may answer with any JSON.
+ */
 function asList(answer: unknown): ListAnswer {
   const { metadata, items } = readRecord(answer) ?? {};
   const { resourceVersion, continue: token = "" } = readRecord(metadata) ?? {};

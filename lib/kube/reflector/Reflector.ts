@@ -66,8 +66,8 @@ const drift = 0.1;
  *   watch can't resume.
  * - A list that is older than the cache counts as a failure, since the server lags behind. After 60 s, it
  *   is accepted: etcd was restored from a backup.
- * - After a failure, a list of one object shows the server's version. If it is older than ours, etcd was restored from a
- *   backup, and the content is listed again: a watch from a future version stays open without events (seen on 1.37).
+ * - After a failure, a list of one object shows the server's version. If it is older than ours, etcd was restored from
+ *   a backup, and the content is listed again: a watch from a future version stays open without events (seen on 1.37).
  *   If that list fails only because the kind's conversion webhook is down, the watch may still work. It is tried, and
  *   the version is checked before the next one.
  * - A watch lasts maxAge. If the server ends it on time, it was alive and had nothing more to send. An unchanged
@@ -110,9 +110,9 @@ export class Reflector<T extends KubeObject> {
   }
 
   /**
-   * Milliseconds since the content was last confirmed to match the API. A list confirms it, and so does a watch that the
-   * server ended on time. An event or a bookmark confirms it only if nothing has failed and the last
-   * confirmation is no older than maxAge. Infinite before the first list.
+   * Milliseconds since the content was last confirmed to match the API. A list confirms it, and so does a watch that
+   * the server ended on time. An event or a bookmark confirms it only if nothing has failed and the last confirmation
+   * is no older than maxAge. Infinite before the first list.
    */
   age(): number {
     return this.#freshness.age();

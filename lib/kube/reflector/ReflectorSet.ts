@@ -46,14 +46,19 @@ export interface ReflectorSetOptions {
   readonly random: Random;
   /** See ReflectorOptions. */
   readonly maxAge: number;
-  /** Called when a cache's content or errors change. `previousAge` is given for new content, unless it is `longLived`. */
+  /**
+   * Called when a cache's content or errors change. `previousAge` is given for new content, unless it is `longLived`.
+   */
   readonly onChange: (previousAge?: number) => void;
   /** Called once when the watches of a kind start to fail, and once when all work again. */
   readonly onFailure: (collection: Collection, error: ApiError) => void;
   readonly onRecovery?: (collection: Collection) => void;
 }
 
-/** A connection carries a limited number of watches: 100 by default (kube-apiserver, --http2-max-streams-per-connection). */
+/**
+ * A connection carries a limited number of watches: 100 by default (kube-apiserver,
+ * --http2-max-streams-per-connection).
+ */
 const mostNamespaces = 32;
 
 /** The collection in each of these namespaces, or once for the whole cluster if they are too many. */

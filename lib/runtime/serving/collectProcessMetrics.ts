@@ -21,7 +21,9 @@ const detailed = [
   ...sampledLags,
 ];
 
-/** Milliseconds between two samples of the event loop's lag; each wakes the process. prom-client can't turn them off. */
+/**
+ * Milliseconds between two samples of the event loop's lag; each wakes the process. prom-client can't turn them off.
+ */
 const rareSamples = 3_600_000;
 
 /**
@@ -33,7 +35,9 @@ export function collectProcessMetrics(register: Registry, { details }: { readonl
   for (const name of [...misnamed, ...(details ? [] : detailed)]) register.removeSingleMetric(name);
 }
 
-/** Adds the same metrics under their deprecated names, which start with the program's prefix. Omits the sampled lags. */
+/**
+ * Adds the same metrics under their deprecated names, which start with the program's prefix. Omits the sampled lags.
+ */
 export function collectPrefixedProcessMetrics(register: Registry, prefix: string): void {
   const before = new Set(register.getMetricsAsArray());
   collectDefaultMetrics({ register, prefix, eventLoopMonitoringPrecision: rareSamples });

@@ -87,7 +87,7 @@ describe("the mounted list", () => {
     assert.equal(line?.message, "the mounted list is revision 1.1 with 2 peers");
   });
 
-  it("arrived when its reading began, so a picture confirmed during a slow read is newer", async () => {
+  it("arrived when its reading began, so a view confirmed during a slow read is newer", async () => {
     const scene = open();
     const { signal } = new AbortController();
     scene.directory.pause = () => scene.clock.sleep(3_000, signal);

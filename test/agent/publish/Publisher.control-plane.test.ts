@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { after, afterEach, before, describe, it } from "node:test";
 import { fitList } from "../../../agent/discover/plan/fitList.ts";
-import { PublicationRefusedError } from "../../../agent/publish/PublishingTerm.ts";
+import { PublicationRefusedError } from "../../../agent/publish/PublicationRefusedError.ts";
 import { renderPeers } from "../../../lib/contract/renderPeers.ts";
 import { ApiError } from "../../../lib/kube/ApiError.ts";
 import type { Lease } from "../../../lib/kube/election/Lease.ts";

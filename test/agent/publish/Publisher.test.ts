@@ -3,7 +3,7 @@ import { afterEach, describe, it } from "node:test";
 import type { PodEvent } from "../../../agent/PodEvents.ts";
 import { ApiError } from "../../../lib/kube/ApiError.ts";
 import type { Peer } from "../../../lib/contract/Peer.ts";
-import { PublicationRefusedError } from "../../../agent/publish/PublishingTerm.ts";
+import { PublicationRefusedError } from "../../../agent/publish/PublicationRefusedError.ts";
 import { Publisher } from "../../../agent/publish/Publisher.ts";
 import { StepDownError } from "../../../lib/kube/election/StepDownError.ts";
 import type { ConfigMap } from "../../../lib/kube/KubeObject.ts";

@@ -250,13 +250,13 @@ describe("planPublication", () => {
 it("a list keeps the names of networks that it has", () => {
   const entry = { ...makePeer(1), networkPassphrase: "p" };
   const stated = { ...entry, network: "custom" };
-  const pictured = { ...entry, network: networkOf("p"), statedNetwork: "custom" };
+  const discovered = { ...entry, network: networkOf("p"), statedNetwork: "custom" };
   const written = (listed: readonly Peer[]): unknown => {
-    const result = plan(makeStored(listed, "6.1"), [pictured, makePeer(2)]);
+    const result = plan(makeStored(listed, "6.1"), [discovered, makePeer(2)]);
     assert.ok(result.action === "write");
     return (JSON.parse(result.data["peers.json"] ?? "") as Peer[])[0]?.network;
   };
   assert.equal(written([stated]), "custom");
-  assert.equal(written([pictured]), networkOf("p"));
+  assert.equal(written([discovered]), networkOf("p"));
   assert.equal(written([]), networkOf("p"));
 });

@@ -40,7 +40,7 @@ describe("static peers", () => {
     ]);
   });
 
-  it("may stand one to a line, and have Core's default port without one", () => {
+  it("may be written one per line, and have Core's default port without one", () => {
     const clean = parse("core.example:11625,testnet=192.0.2.1:11625");
     assert.equal(clean?.length, 2);
     assert.deepEqual(parse("core.example\r\n testnet=192.0.2.1\n"), clean);

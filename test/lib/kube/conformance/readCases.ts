@@ -79,7 +79,7 @@ export function readCases(suite: Suite): void {
       list.items.map(({ metadata }) => metadata.name),
       names,
     );
-    assert.ok(written.length > 0, "it is told of its pages");
+    assert.ok(written.length > 0, "onPage is called");
     const events = await suite.collect(
       suite.labelled("page"),
       { resourceVersion: list.resourceVersion },

@@ -449,7 +449,7 @@ describe("Reflector", () => {
     assert.equal(reflector.age(), 29_000);
     assert.equal(api.lists.length, 1);
     await clock.advance(60_000);
-    assert.ok(api.lists.length > 1, "a picture that nothing proves must be listed again");
+    assert.ok(api.lists.length > 1, "a cache that nothing confirms must be listed again");
     await end();
   });
 
