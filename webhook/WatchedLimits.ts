@@ -4,6 +4,7 @@ import type { KubeObject } from "../lib/kube/KubeObject.ts";
 import { type Cache, inNamespaces, ReflectorSet, type Watch } from "../lib/kube/reflector/ReflectorSet.ts";
 import type { Clock } from "../lib/runtime/Clock.ts";
 import type { Log } from "../lib/runtime/Log.ts";
+import { Notifier } from "../lib/runtime/Notifier.ts";
 import type { Random } from "../lib/runtime/Random.ts";
 import { readLimitRange } from "./inject/resources/LimitRange.ts";
 import type { NamespaceLimits } from "./inject/resources/findObstacles.ts";
@@ -14,7 +15,6 @@ export interface WatchedLimitsOptions {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Log;
-  readonly onChange?: () => void;
 }
 
 /** Milliseconds after which a watch is reopened. */
@@ -43,21 +43,23 @@ function isSynced({ reflector }: Cache): boolean {
  * enabled namespaces are watched. If the API server refuses the watches, agents get the resources in the settings.
  */
 export class WatchedLimits {
+  /** Notified when the limits may have changed. */
+  readonly changed = new Notifier();
   readonly #caches: ReflectorSet;
   #ranges: Cache | undefined;
   /** The caches that are needed now. */
   #needed: readonly Cache[] = [];
   #ready = false;
 
-  constructor({ api, clock, random, log, onChange }: WatchedLimitsOptions) {
+  constructor({ api, clock, random, log }: WatchedLimitsOptions) {
     this.#caches = new ReflectorSet({
       api,
       clock,
       random,
       maxAge: watchAge,
       onChange: () => {
-        this.#follow();
-        onChange?.();
+        this.#updateWatches();
+        this.changed.notify();
       },
       onFailure: ({ kind }, error) =>
         log.warn(
@@ -69,21 +71,21 @@ export class WatchedLimits {
 
   /** Watches until the signal aborts. */
   async run(signal: AbortSignal): Promise<void> {
-    this.#follow();
+    this.#updateWatches();
     await this.#caches.run(signal);
   }
 
-  /** True once each watch has synced or failed. A namespace that is enabled later does not end that. */
+  /** True once each watch has synced or failed. It stays true if a namespace is enabled later. */
   ready(): boolean {
     return this.#ready;
   }
 
-  /** True when all are known: a watch that failed says nothing of what there is. */
+  /** True if all limits are known. Unlike `ready`, it is false until a failed watch syncs. */
   synced(): boolean {
     return this.#ready && this.#needed.every(isSynced);
   }
 
-  /** Of each namespace that has any. Quotas only of the `enabled` ones. */
+  /** The limits by namespace, with quotas only for the `enabled` ones. */
   all(enabled: ReadonlySet<string>): ReadonlyMap<string, NamespaceLimits> {
     const ranges = [...(this.#ranges?.reflector.items().values() ?? [])];
     const namespaces = new Set([...enabled, ...ranges.map(({ metadata }) => metadata.namespace ?? "")]);
@@ -106,16 +108,16 @@ export class WatchedLimits {
   }
 
   /** Watches the quotas of the enabled namespaces, or of all while those can't be listed. */
-  #follow(): void {
+  #updateWatches(): void {
     this.#ranges = this.#caches.get(limitRanges);
     const namespaces = this.#caches.get(enabledNamespaces);
     const { reflector } = namespaces;
-    const isBlind = !reflector.synced() && reflector.failure() !== undefined;
+    const isUnlistable = !reflector.synced() && reflector.failure() !== undefined;
     const names = [...reflector.items().values()].map(({ metadata }) => metadata.name ?? "");
-    const own = (isBlind ? [quotas] : inNamespaces(quotas, names)).map((collection) =>
+    const own = (isUnlistable ? [quotas] : inNamespaces(quotas, names)).map((collection) =>
       this.#caches.get({ collection }),
     );
-    this.#needed = [this.#ranges, ...(isBlind ? [] : [namespaces]), ...own];
+    this.#needed = [this.#ranges, ...(isUnlistable ? [] : [namespaces]), ...own];
     this.#ready ||= this.#needed.every((cache) => isSynced(cache) || cache.errorStreak !== undefined);
     this.#caches.prune(own.every(isSynced));
   }

@@ -1,37 +1,30 @@
-import type { LinkStatus } from "../lib/contract/status/LinkStatus.ts";
-import { type ElectionTerm, LeaderElector } from "../lib/kube/election/LeaderElector.ts";
 import { EventRecorder } from "../lib/kube/EventRecorder.ts";
 import type { KubeApi } from "../lib/kube/KubeApi.ts";
 import type { ServerVersion } from "../lib/kube/ServerVersion.ts";
 import type { Clock } from "../lib/runtime/Clock.ts";
 import { Heartbeat } from "../lib/runtime/Heartbeat.ts";
 import type { Log } from "../lib/runtime/Log.ts";
-import { Notifier } from "../lib/runtime/Notifier.ts";
 import type { Random } from "../lib/runtime/Random.ts";
 import { runTasks, type Task } from "../lib/runtime/runTasks.ts";
+import { ProbeServer } from "../lib/runtime/serving/ProbeServer.ts";
 import { AdmissionEvents } from "./admission/AdmissionEvents.ts";
 import { admissionLimits } from "./admission/admissionLimits.ts";
 import { AdmissionServer } from "./admission/AdmissionServer.ts";
 import type { CertificateSource } from "./tls/CertificateSource.ts";
-import { WatchedLimits } from "./WatchedLimits.ts";
-import { ProbeServer } from "./admission/ProbeServer.ts";
 import type { WebhookMetrics } from "./admission/WebhookMetrics.ts";
-import { planInjection } from "./inject/planInjection.ts";
-import { planPolicyInjection } from "./policy/planPolicyInjection.ts";
-import type { LinkedClusterOptions } from "./provision/links/LinkedCluster.ts";
-import { ParameterLimits } from "./provision/ParameterLimits.ts";
-import { Provisioner } from "./provision/Provisioner.ts";
+import { Provisioner, type ProvisionerOptions } from "./provision/Provisioner.ts";
 import { ProvisionPrometheus } from "./provision/ProvisionPrometheus.ts";
 import type { SigningPair } from "./tls/CertificateAuthority.ts";
 import { MountedCertificates } from "./tls/MountedCertificates.ts";
 import { certificateLife } from "./tls/planCertificates.ts";
 import { ServingCertificates } from "./tls/ServingCertificates.ts";
+import { WatchedLimits } from "./WatchedLimits.ts";
 import type { WebhookSettings } from "./webhookSettings.ts";
 
 export interface WebhookOptions {
   readonly settings: WebhookSettings;
   readonly api: KubeApi;
-  /** The webhook runs it. */
+  /** `run` starts it. */
   readonly serverVersion: ServerVersion;
   readonly clock: Clock;
   readonly random: Random;
@@ -39,27 +32,29 @@ export interface WebhookOptions {
   readonly metrics: WebhookMetrics;
   /** Bytes of memory that the process may use; undefined or 0 if unknown. */
   readonly memory: number | undefined;
-  readonly connect: LinkedClusterOptions["connect"];
+  readonly connect: ProvisionerOptions["connect"];
 }
 
 /** The half of the webhook that the API server calls. */
 interface Admission {
   readonly server: AdmissionServer;
   readonly certificates: CertificateSource;
+  /** Of the certificates' loop. */
+  readonly heartbeat: Heartbeat;
 }
 
-/** One replica of the webhook: admission, its certificates and, on the elected replica, the provisioner. */
+/**
+ * One replica of the webhook's process. It runs two independent things: admission with its certificates, and the
+ * provisioner, a controller with its own election (provision/Provisioner.ts). Either may be turned off.
+ */
 export class Webhook {
   readonly #options: WebhookOptions;
-  /** Absent where the API server injects by itself. */
+  /** Undefined if only an admission policy injects. */
   readonly #admission: Admission | undefined;
+  readonly #provisioner: Provisioner | undefined;
   readonly #probes: ProbeServer;
   readonly #limits: WatchedLimits;
-  readonly #limitsChanged = new Notifier();
-  readonly #heartbeats = new Set<Heartbeat>();
   readonly #tasks: Record<string, Task> = {};
-  #provisioning: () => readonly unknown[] = () => [];
-  #links: () => readonly LinkStatus[] = () => [];
   /** When the served certificate expires, in milliseconds since 1970. */
   #expiresAt: number | undefined;
 
@@ -68,22 +63,22 @@ export class Webhook {
     const { settings, api, clock, log, metrics, serverVersion } = options;
     const controller = "peer-discovery.stellar.org/webhook";
     const events = new EventRecorder({ api, clock, log, controller, instance: settings.pod.name });
+    this.#limits = new WatchedLimits(options);
     this.#tasks["events"] = (signal) => events.run(signal);
-    this.#limits = new WatchedLimits({ ...options, onChange: () => this.#limitsChanged.notify() });
     this.#tasks["limits"] = (signal) => this.#limits.run(signal);
+    this.#tasks["server version"] = (signal) => serverVersion.run(signal);
     this.#admission = settings.webhookEnabled ? this.#addAdmission(events) : undefined;
+    this.#provisioner = settings.provisioner.enabled ? this.#addProvisioner(events) : undefined;
     this.#probes = new ProbeServer({
       ...settings.health,
-      log,
-      liveness: () => this.#overdue(),
-      readiness: () => this.#unready(),
-      links: () => this.#links(),
-      provisioning: () => this.#provisioning(),
       clock,
+      log,
       registry: metrics.registry,
+      liveness: () => this.#livenessProblems(),
+      readiness: () => this.#readinessProblems(),
     });
-    this.#tasks["server version"] = (signal) => serverVersion.run(signal);
-    if (settings.provisioner.enabled) this.#addProvisioner(events);
+    this.#probes.get("/links", () => this.#provisioner?.links() ?? []);
+    this.#probes.get("/provisioning", () => this.#provisioner?.errors() ?? []);
   }
 
   /**
@@ -93,8 +88,8 @@ export class Webhook {
   async run(signal: AbortSignal): Promise<void> {
     const { log, settings } = this.#options;
     const { version, image } = settings.injection;
-    const says = this.#admission ? `injects ${image}` : "provisions; the API server injects";
-    log.info({ event: "webhook.started", version, image }, `webhook ${version} ${says}`);
+    const role = this.#admission ? `injects ${image}` : "provisions; the API server injects";
+    log.info({ event: "webhook.started", version, image }, `webhook ${version} ${role}`);
     try {
       await this.#probes.listen();
       await this.#admission?.server.listen();
@@ -123,18 +118,19 @@ export class Webhook {
         limits: this.#limits.of(namespace),
       }),
     });
-    const certificates = this.#certificateSource(server);
+    const heartbeat = new Heartbeat("certificates", clock, 30_000);
+    const certificates = this.#certificateSource(server, heartbeat);
     this.#tasks["certificates"] = (signal) => certificates.run(signal);
     metrics.certificateExpiry(() =>
       this.#expiresAt === undefined ? undefined : (this.#expiresAt - clock.now()) / 1_000,
     );
-    return { server, certificates };
+    return { server, certificates, heartbeat };
   }
 
-  #certificateSource(server: AdmissionServer): CertificateSource {
+  #certificateSource(server: AdmissionServer, heartbeat: Heartbeat): CertificateSource {
     const { settings } = this.#options;
     const own = {
-      heartbeat: this.#heartbeat("certificates", 30_000),
+      heartbeat,
       onCertificate: (certificate: SigningPair) => {
         this.#expiresAt = certificateLife(certificate.certificate).notAfter;
         server.setCertificate(certificate);
@@ -147,75 +143,17 @@ export class Webhook {
       : new MountedCertificates({ ...options, directory });
   }
 
-  #addProvisioner(events: EventRecorder): void {
-    const { settings, api, clock, random, log, metrics, serverVersion, connect } = this.#options;
-    const { pod } = settings;
-    // Liveness watches this loop only while it leads.
-    const heartbeat = new Heartbeat("provisioner", clock, 60_000);
-    const provisionMetrics = new ProvisionPrometheus(metrics.registry);
-    const parameter = this.#parameterLimits(provisionMetrics, () => provisioner.enabled());
+  #addProvisioner(events: EventRecorder): Provisioner {
+    const { metrics, serverVersion } = this.#options;
     const provisioner = new Provisioner({
-      api,
-      clock,
-      random,
-      log,
-      settings,
-      heartbeat,
-      metrics: provisionMetrics,
+      ...this.#options,
+      metrics: new ProvisionPrometheus(metrics.registry),
       events,
       serverMinor: () => serverVersion.minor(),
-      limits: (namespace) => this.#limits.of(namespace),
-      plan: settings.webhookEnabled ? planInjection : planPolicyInjection,
-      onNamespaces: () => this.#limitsChanged.notify(),
-      connect,
+      limits: this.#limits,
     });
-    this.#links = () => provisioner.links();
-    this.#provisioning = () => provisioner.errors();
-    const lead = async (term: ElectionTerm, signal: AbortSignal): Promise<void> => {
-      heartbeat.beat();
-      this.#heartbeats.add(heartbeat);
-      const tasks: Record<string, Task> = { provisioner: (inner) => provisioner.lead(term, inner) };
-      if (parameter) tasks["injection parameter"] = (inner) => parameter.run(inner);
-      try {
-        await runTasks(tasks, signal);
-      } finally {
-        this.#heartbeats.delete(heartbeat);
-      }
-    };
-    const elector = new LeaderElector({
-      api,
-      clock,
-      random,
-      log,
-      lease: { namespace: pod.namespace, name: settings.provisioner.lease },
-      identity: `${pod.namespace}/${pod.name}/${pod.uid}`,
-      create: true,
-      lead,
-      onChange: ({ role }) => metrics.provisioning(role === "leading"),
-      heartbeat: this.#heartbeat("election", 15_000),
-    });
-    this.#tasks["provisioner's election"] = (signal) => elector.run(signal);
-  }
-
-  /** Undefined where no policy injects. */
-  #parameterLimits(
-    metrics: ProvisionPrometheus,
-    enabled: () => ReadonlySet<string> | undefined,
-  ): ParameterLimits | undefined {
-    const { settings, serverVersion } = this.#options;
-    if (settings.policyParameter === "") return undefined;
-    return new ParameterLimits({
-      ...this.#options,
-      settings: settings.injection,
-      parameter: settings.policyParameter,
-      limits: () => {
-        const namespaces = this.#limits.synced() ? enabled() : undefined;
-        return namespaces && this.#limits.all(namespaces);
-      },
-      changed: this.#limitsChanged,
-      serverMinor: () => serverVersion.minor(),
-      onFound: (found) => metrics.parameter(found),
-    });
+    this.#tasks["provisioner"] = (signal) => provisioner.run(metrics.provisioning, signal);
+    return provisioner;
   }
 
   async #drain(delay: number): Promise<void> {
@@ -228,19 +166,14 @@ export class Webhook {
     await this.#probes.close();
   }
 
-  #heartbeat(name: string, period: number): Heartbeat {
-    const heartbeat = new Heartbeat(name, this.#options.clock, period);
-    this.#heartbeats.add(heartbeat);
-    return heartbeat;
-  }
-
-  #overdue(): readonly string[] {
-    return [...this.#heartbeats]
+  #livenessProblems(): readonly string[] {
+    const admission = this.#admission ? [this.#admission.heartbeat] : [];
+    return [...admission, ...(this.#provisioner?.heartbeats() ?? [])]
       .filter((heartbeat) => heartbeat.overdue() > 0)
       .map(({ name }) => `the ${name} loop makes no progress`);
   }
 
-  #unready(): readonly string[] {
+  #readinessProblems(): readonly string[] {
     const problems: string[] = [];
     if (this.#admission?.certificates.ready() === false)
       problems.push("there is no certificate that the caBundle trusts");

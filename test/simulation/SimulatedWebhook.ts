@@ -1,5 +1,6 @@
 import { names } from "../../lib/contract/names.ts";
 import { LeaderElector } from "../../lib/kube/election/LeaderElector.ts";
+import { WatchedLimits } from "../../webhook/WatchedLimits.ts";
 import { parseWebhookSettings } from "../../webhook/webhookSettings.ts";
 import { Provisioner } from "../../webhook/provision/Provisioner.ts";
 import type { SeededRandom } from "../lab/simulated/SeededRandom.ts";
@@ -27,9 +28,11 @@ export class SimulatedWebhook {
         unlisted: ignore,
         missingAccounts: ignore,
         links: ignore,
+        parameter: ignore,
       },
       events: { record: ignore },
       serverMinor: () => 37,
+      limits: new WatchedLimits({ ...shared, random }),
       connect: () => {
         throw new Error("this world has one cluster");
       },
@@ -50,7 +53,7 @@ export class SimulatedWebhook {
       lease: { namespace: names.namespace, name: "provisioner" },
       identity: `${names.namespace}/${process.name}/${uid}`,
       create: true,
-      lead: (term, signal) => this.provisioner.lead(term, signal),
+      lead: (_term, signal) => this.provisioner.lead(signal),
       onChange: ignore,
     });
   }

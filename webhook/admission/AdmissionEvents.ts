@@ -6,6 +6,7 @@ import { Reflector } from "../../lib/kube/reflector/Reflector.ts";
 import type { Clock } from "../../lib/runtime/Clock.ts";
 import type { Log } from "../../lib/runtime/Log.ts";
 import type { Random } from "../../lib/runtime/Random.ts";
+import { TokenBucket } from "../../lib/runtime/TokenBucket.ts";
 
 export interface AdmissionEventsOptions {
   readonly api: KubeApi;
@@ -21,43 +22,10 @@ export interface AdmissionEventsOptions {
 const watchAge = 60_000;
 
 /** Events in one namespace: the rate of a rollout. */
-const rateOfOne = { burst: 30, interval: 2_000 };
+const namespaceRate = { burst: 30, interval: 2_000 };
 
 /** Events in all namespaces together. */
-const rateOfAll = { burst: 150, interval: 400 };
-
-interface TokenRate {
-  /** Tokens at once. */
-  readonly burst: number;
-  /** Milliseconds until the next one. */
-  readonly interval: number;
-}
-
-/** Limits how often something happens. All times are monotonic milliseconds. */
-class TokenBucket {
-  readonly #rate: TokenRate;
-  #left: number;
-  #at = 0;
-
-  constructor(rate: TokenRate) {
-    this.#rate = rate;
-    this.#left = rate.burst;
-  }
-
-  left(now: number): number {
-    const { burst, interval } = this.#rate;
-    return Math.min(burst, this.#left + (now - this.#at) / interval);
-  }
-
-  isFull(now: number): boolean {
-    return this.left(now) === this.#rate.burst;
-  }
-
-  take(now: number): void {
-    this.#left = this.left(now) - 1;
-    this.#at = now;
-  }
-}
+const clusterRate = { burst: 150, interval: 400 };
 
 /**
  * Writes Events about reviewed pods, only in enabled namespaces and at the rate of a rollout in each. Any client that
@@ -67,7 +35,7 @@ class TokenBucket {
 export class AdmissionEvents {
   readonly #options: AdmissionEventsOptions;
   readonly #namespaces: Reflector<KubeObject>;
-  readonly #all = new TokenBucket(rateOfAll);
+  readonly #all = new TokenBucket(clusterRate);
   /** By namespace; an absent one is full. */
   readonly #buckets = new Map<string, TokenBucket>();
 
@@ -103,7 +71,7 @@ export class AdmissionEvents {
     const where = `Event ${reason} in namespace ${regarding.namespace}`;
     if (!this.#isEnabled(regarding.namespace))
       log.debug({ event: "event.failed", reason }, `dropped ${where}: the namespace is not enabled`);
-    else if (!this.#admits(regarding.namespace))
+    else if (!this.#takeToken(regarding.namespace))
       log.debug({ event: "event.failed", reason }, `dropped ${where}: too many Events`);
     else events.record(note);
   }
@@ -112,12 +80,12 @@ export class AdmissionEvents {
     return [...this.#namespaces.items().values()].some(({ metadata }) => metadata.name === namespace);
   }
 
-  #admits(namespace: string): boolean {
+  #takeToken(namespace: string): boolean {
     const now = this.#options.clock.monotonic();
     for (const [name, bucket] of this.#buckets) if (bucket.isFull(now)) this.#buckets.delete(name);
-    const own = this.#buckets.get(namespace) ?? new TokenBucket(rateOfOne);
+    const own = this.#buckets.get(namespace) ?? new TokenBucket(namespaceRate);
     const both = [own, this.#all];
-    if (both.some((bucket) => bucket.left(now) < 1)) return false;
+    if (both.some((bucket) => bucket.tokens(now) < 1)) return false;
     for (const bucket of both) bucket.take(now);
     this.#buckets.set(namespace, own);
     return true;

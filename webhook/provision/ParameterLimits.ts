@@ -2,6 +2,7 @@ import { ApiError } from "../../lib/kube/ApiError.ts";
 import type { KubeApi } from "../../lib/kube/KubeApi.ts";
 import type { ConfigMap } from "../../lib/kube/KubeObject.ts";
 import { Reflector } from "../../lib/kube/reflector/Reflector.ts";
+import { ChangeFilter } from "../../lib/runtime/ChangeFilter.ts";
 import type { Clock } from "../../lib/runtime/Clock.ts";
 import type { Log } from "../../lib/runtime/Log.ts";
 import type { Notifier } from "../../lib/runtime/Notifier.ts";
@@ -20,41 +21,43 @@ export interface ParameterLimitsOptions {
   readonly settings: InjectionSettings;
   /** The ConfigMap in `peersNamespace` that the injection policy reads. */
   readonly parameter: string;
-  /** Of each namespace that has any; undefined until they are known. */
+  /** The limits by namespace; undefined until they are known. */
   readonly limits: () => ReadonlyMap<string, NamespaceLimits> | undefined;
-  /** Notified when they have changed. */
+  /** Notified when the limits change. */
   readonly changed: Notifier;
-  /** Undefined until it is known. */
+  /** The API server's minor version; undefined while unknown. */
   readonly serverMinor: () => number | undefined;
-  /** Whether the parameter is there: without it the API server injects nothing. */
+  /** Reports whether the parameter exists. Without it, the API server injects nothing. */
   readonly onFound: (found: boolean) => void;
 }
 
-/** Milliseconds in which changes gather, and to the next look when nothing calls for one. */
-const settle = 200;
-const period = 15_000;
+/** Milliseconds between two reconciles without an event. */
+const resyncPeriod = 15_000;
 
-/** A look may take a tenth of the time, up to this many milliseconds apart: every pod that comes or goes asks for one. */
-const longestRest = 2_000;
+/**
+ * Bounds of the delay before a reconcile, in milliseconds. Each pod that comes or goes changes a quota, so the delay
+ * grows to keep reconciles at a tenth of the time.
+ */
+const debounce = { least: 200, most: 2_000 };
 
 const fieldManager = "stellar-peer-discovery-limits";
 
 /**
- * Keeps the LimitRanges and ResourceQuotas of all namespaces in the injection policy's parameter, under a field manager
- * of its own: the rest of that ConfigMap is the chart's, and no upgrade takes these entries away.
+ * Keeps the LimitRanges and ResourceQuotas of all namespaces in the injection policy's parameter, with its own field
+ * manager: the chart owns the rest of that ConfigMap, and an upgrade does not remove these entries.
  */
 export class ParameterLimits {
   readonly #options: ParameterLimitsOptions;
   readonly #parameter: Reflector<ConfigMap>;
   readonly #retries: RetryBackoff;
+  readonly #reported = new ChangeFilter();
   #written = "";
-  /** The last write was refused, and the log says so. */
-  #refused = false;
-  #found = true;
 
   constructor(options: ParameterLimitsOptions) {
     this.#options = options;
     this.#retries = new RetryBackoff(options.random);
+    // A parameter that exists from the start is no news.
+    this.#reported.changed("found", true);
     const { parameter: name, settings, changed } = options;
     this.#parameter = new Reflector<ConfigMap>({
       ...options,
@@ -65,46 +68,46 @@ export class ParameterLimits {
     });
   }
 
-  /** Works until the signal aborts. */
+  /** Runs until the signal aborts. */
   async run(signal: AbortSignal): Promise<void> {
     try {
       await runTasks(
         {
           "watch of the injection parameter": (inner) => this.#parameter.run(inner),
-          "limits in the injection parameter": (inner) => this.#keep(inner),
+          "limits in the injection parameter": (inner) => this.#loop(inner),
         },
         signal,
       );
     } finally {
-      // Another replica tells of it from now on.
+      // Resets the metric: only the leader reports a missing parameter.
       this.#options.onFound(true);
     }
   }
 
-  async #keep(signal: AbortSignal): Promise<void> {
+  async #loop(signal: AbortSignal): Promise<void> {
     const { changed, clock } = this.#options;
     for (;;) {
       const began = clock.monotonic();
-      await this.#look(signal);
-      const rest = Math.min(longestRest, 10 * (clock.monotonic() - began));
-      await changed.wait(clock, period, signal);
-      await clock.sleep(Math.max(settle, rest), signal);
+      await this.#reconcile(signal);
+      const rest = Math.min(debounce.most, 10 * (clock.monotonic() - began));
+      await changed.wait(clock, resyncPeriod, signal);
+      await clock.sleep(Math.max(debounce.least, rest), signal);
     }
   }
 
-  async #look(signal: AbortSignal): Promise<void> {
+  async #reconcile(signal: AbortSignal): Promise<void> {
     const { limits, onFound, serverMinor, settings } = this.#options;
     if (!this.#parameter.synced()) return;
     const [parameter] = this.#parameter.items().values();
-    this.#tell(parameter !== undefined);
+    this.#reportFound(parameter !== undefined);
     onFound(parameter !== undefined);
     const [known, minor] = [limits(), serverMinor()];
     if (!parameter || !known || minor === undefined) return;
     const folded = [...known].map(([namespace, own]) => foldLimits(namespace, own, settings, minor));
     const data: Readonly<Record<string, string>> = Object.assign({}, ...folded);
     const text = JSON.stringify(data);
-    const isThere = Object.entries(data).every(([key, value]) => parameter.data?.[key] === value);
-    if (isThere && text === this.#written) return;
+    const isStored = Object.entries(data).every(([key, value]) => parameter.data?.[key] === value);
+    if (isStored && text === this.#written) return;
     if (await this.#write(parameter, data, signal)) this.#written = text;
   }
 
@@ -118,25 +121,23 @@ export class ParameterLimits {
     try {
       const reference = { apiVersion, kind, name, namespace };
       await api.patch(reference, { type: "apply", fieldManager, force: true, body }, { signal });
-      this.#retries.settled(name);
-      this.#refused = false;
+      this.#retries.forget(name);
+      this.#reported.forget("refused");
       return true;
     } catch (error) {
       signal.throwIfAborted();
       if (!(error instanceof ApiError)) throw error;
-      // It has changed meanwhile: the watch tells.
+      // The parameter has changed; the watch triggers another reconcile.
       if (error.status === 409) return false;
       this.#retries.failed(name, clock.monotonic(), error.retryAfter);
-      if (!this.#refused) this.#failed("written", error);
-      this.#refused = true;
+      if (this.#reported.changed("refused")) this.#failed("written", error);
       return false;
     }
   }
 
-  #tell(found: boolean): void {
+  #reportFound(found: boolean): void {
     const { log, parameter, settings } = this.#options;
-    if (found === this.#found) return;
-    this.#found = found;
+    if (!this.#reported.changed("found", found)) return;
     const what = `ConfigMap ${settings.peersNamespace}/${parameter}`;
     if (found) log.info({ event: "policy.parameter.found" }, `${what} is there again: pods get agents`);
     else

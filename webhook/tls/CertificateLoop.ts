@@ -11,16 +11,16 @@ export interface CertificateLoopOptions {
   readonly random: Random;
   readonly log: Log;
   readonly heartbeat?: Heartbeat;
-  /** Milliseconds between two looks without a notification. */
+  /** Milliseconds between two reconciles without a notification. */
   readonly period: number;
-  /** What a look updates, for the log. */
+  /** What a reconcile updates, for the log. */
   readonly subject: string;
-  readonly look: (signal: AbortSignal) => Promise<void>;
+  readonly reconcile: (signal: AbortSignal) => Promise<void>;
 }
 
 const retry = { initial: 250, maximum: 15_000 };
 
-/** Looks when notified and after each period; backs off while the API server fails. */
+/** Reconciles when notified and after each period; backs off while the API server fails. */
 export class CertificateLoop {
   readonly #options: CertificateLoopOptions;
   readonly #changed = new Notifier();
@@ -34,7 +34,7 @@ export class CertificateLoop {
     this.#changed.notify();
   }
 
-  /** Logs a failure of something that a look depends on, once until a look succeeds. */
+  /** Logs a failure of something that a reconcile depends on, once until a reconcile succeeds. */
   failed(error: ApiError): void {
     this.#failures += 1;
     if (this.#failures > 1) return;
@@ -46,11 +46,11 @@ export class CertificateLoop {
 
   /** Runs until the signal aborts. Rejects with its reason, or with an error other than an ApiError. */
   async run(signal: AbortSignal): Promise<void> {
-    const { clock, heartbeat, look, period, random } = this.#options;
+    const { clock, heartbeat, period, random, reconcile } = this.#options;
     for (;;) {
       heartbeat?.beat();
       try {
-        await look(signal);
+        await reconcile(signal);
         this.#failures = 0;
         await this.#changed.wait(clock, period, signal);
       } catch (error) {

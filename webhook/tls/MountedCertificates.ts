@@ -1,5 +1,6 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
+import { ChangeFilter } from "../../lib/runtime/ChangeFilter.ts";
 import type { Clock } from "../../lib/runtime/Clock.ts";
 import type { Heartbeat } from "../../lib/runtime/Heartbeat.ts";
 import type { Log } from "../../lib/runtime/Log.ts";
@@ -28,8 +29,8 @@ const period = 5_000;
  */
 export class MountedCertificates implements CertificateSource {
   readonly #options: MountedCertificatesOptions;
+  readonly #reported = new ChangeFilter();
   #served: string | undefined;
-  #problem: string | undefined;
 
   constructor(options: MountedCertificatesOptions) {
     this.#options = options;
@@ -44,12 +45,12 @@ export class MountedCertificates implements CertificateSource {
     const { clock, heartbeat } = this.#options;
     for (;;) {
       heartbeat?.beat();
-      await this.#look();
+      await this.#reload();
       await clock.sleep(period, signal);
     }
   }
 
-  async #look(): Promise<void> {
+  async #reload(): Promise<void> {
     const { clock, directory } = this.#options;
     const text = (name: string): Promise<string | undefined> =>
       readFile(join(directory, name), "utf8").catch(() => undefined);
@@ -61,12 +62,12 @@ export class MountedCertificates implements CertificateSource {
 
   #report(problem: string | undefined): void {
     const { directory, log } = this.#options;
-    if (problem !== undefined && problem !== this.#problem)
+    if (problem === undefined) this.#reported.forget("problem");
+    else if (this.#reported.changed("problem", problem))
       log.warn(
         { event: "tls.failed", directory },
         `can't use the mounted certificate, ${this.ready() ? "still serving the last one" : "so none is served"}: ${problem}`,
       );
-    this.#problem = problem;
   }
 
   #serve(leaf: SigningPair): void {

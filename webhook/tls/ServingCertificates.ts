@@ -32,7 +32,7 @@ interface ServingCertificatesOptions {
   readonly heartbeat?: Heartbeat;
 }
 
-/** Milliseconds between two looks without a change. */
+/** Milliseconds between two reconciles without a change. */
 const period = 30_000;
 
 /**
@@ -56,7 +56,7 @@ export class ServingCertificates implements CertificateSource {
       ...options,
       period,
       subject: "the CA or the caBundle",
-      look: (signal) => this.#look(signal),
+      reconcile: (signal) => this.#reconcile(signal),
     });
     const secret = { namespace: settings.pod.namespace, name: settings.caSecret };
     this.#authority = new AuthorityStore({
@@ -90,19 +90,19 @@ export class ServingCertificates implements CertificateSource {
     );
   }
 
-  async #look(signal: AbortSignal): Promise<void> {
+  async #reconcile(signal: AbortSignal): Promise<void> {
     // An expired certificate is replaced first: the API server may refuse the writes that follow.
     const known = this.#authority.known();
     if (known) await this.#serve(known, false);
     const authority = await this.#authority.ensure(signal).catch(async (error: unknown) => {
-      // Where the Secret can't be written, the API server must trust the present CA all the same.
+      // Even if the Secret can't be written, the API server must trust the current CA.
       await this.#announce(this.#authority.known(), signal);
       throw error;
     });
     await this.#announce(authority, signal);
   }
 
-  /** Serves a certificate of the CA, and has the API server trust it. */
+  /** Serves a certificate of the CA, and puts the CA in the caBundle. */
   async #announce(authority: CertificateAuthority | undefined, signal: AbortSignal): Promise<void> {
     if (!authority) return;
     // The first leaf does not wait for the configuration, which may be installed later.

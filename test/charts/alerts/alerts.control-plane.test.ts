@@ -16,6 +16,8 @@ import type { KubeApi } from "../../../lib/kube/KubeApi.ts";
 import { Notifier } from "../../../lib/runtime/Notifier.ts";
 import { WebhookMetrics } from "../../../webhook/admission/WebhookMetrics.ts";
 import { parseInjectionSettings } from "../../../webhook/inject/injectionSettings.ts";
+import { planInjection } from "../../../webhook/inject/planInjection.ts";
+import { noLimits } from "../../../webhook/inject/resources/findObstacles.ts";
 import { AccountCheck } from "../../../webhook/provision/survey/AccountCheck.ts";
 import { LinkedClusters } from "../../../webhook/provision/links/LinkedClusters.ts";
 import { ProvisionPrometheus } from "../../../webhook/provision/ProvisionPrometheus.ts";
@@ -311,6 +313,8 @@ describe("each alert of the chart, by the fault that it is for", { skip }, () =>
       events,
       settings: parseInjectionSettings({ AGENT_IMAGE: "agent:2" }, "2.0.0").settings,
       serverMinor: () => 37,
+      limits: () => noLimits,
+      plan: planInjection,
       remediation: "off",
       lease: { namespace: installation, name: "provisioner" },
       observe: () => ({ namespaces: observed, injected: [], bare: [makePod("v0")] }),
@@ -385,7 +389,7 @@ describe("each alert of the chart, by the fault that it is for", { skip }, () =>
     const error = new ApiError({ status: 403, reason: "Forbidden", message: "exceeded quota" });
     const outcome = { action: { verb: "create", object }, outcome: { result: "failed", error } } as const;
     scene.beforeScrape = () => {
-      report.add([outcome], new Set(["ConfigMap a/stellar-peers"]));
+      report.add([outcome], [outcome.action]);
       provision.problems(report.problems());
     };
     await scene.after(17, "StellarPeerUnprovisioned");

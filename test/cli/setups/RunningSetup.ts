@@ -14,6 +14,7 @@ import type { Clock } from "../../../lib/runtime/Clock.ts";
 import { planInjection } from "../../../webhook/inject/planInjection.ts";
 import { Provisioner } from "../../../webhook/provision/Provisioner.ts";
 import { ProvisionPrometheus } from "../../../webhook/provision/ProvisionPrometheus.ts";
+import { WatchedLimits } from "../../../webhook/WatchedLimits.ts";
 import { parseWebhookSettings, type WebhookSettings } from "../../../webhook/webhookSettings.ts";
 import { CoreModel } from "../../lab/fake-core/CoreModel.ts";
 import { FakeNetwork } from "../../lab/fake-core/FakeNetwork.ts";
@@ -90,10 +91,16 @@ export class RunningSetup {
       metrics: new ProvisionPrometheus(new Registry()),
       events: { record: () => undefined },
       serverMinor: () => 37,
+      limits: new WatchedLimits({
+        api: webhookApi,
+        clock,
+        random: new SeededRandom(1),
+        log: new RecordedLog(),
+      }),
       connect: () => assert.fail("no cluster is linked"),
       settings: this.#settings,
     });
-    this.#run(this.#provisioner.lead({ epoch: 1 }, this.#ending.signal));
+    this.#run(this.#provisioner.lead(this.#ending.signal));
   }
 
   /** Starts the agent of each injected pod, with the environment that injection gave it. */

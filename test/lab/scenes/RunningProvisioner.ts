@@ -3,11 +3,11 @@ import type { EventNote } from "../../../lib/kube/EventRecorder.ts";
 import { HttpKubeApi } from "../../../lib/kube/http/HttpKubeApi.ts";
 import type { KubeApi } from "../../../lib/kube/KubeApi.ts";
 import { type Clock, systemClock } from "../../../lib/runtime/Clock.ts";
-import { Heartbeat } from "../../../lib/runtime/Heartbeat.ts";
 import { systemRandom } from "../../../lib/runtime/Random.ts";
 import { parseInjectionSettings } from "../../../webhook/inject/injectionSettings.ts";
 import { ProvisionPrometheus } from "../../../webhook/provision/ProvisionPrometheus.ts";
 import { Provisioner, type ProvisionerOptions } from "../../../webhook/provision/Provisioner.ts";
+import { WatchedLimits } from "../../../webhook/WatchedLimits.ts";
 import { RecordedLog } from "../RecordedLog.ts";
 
 export interface RunningProvisionerOptions {
@@ -36,7 +36,7 @@ export class RunningProvisioner {
   readonly events: EventNote[] = [];
   readonly provisioner: Provisioner;
   /** How many times it has compared the actual state with the desired state. */
-  looks = 0;
+  reconciles = 0;
   readonly #ending = new AbortController();
   readonly #running: Promise<unknown>;
 
@@ -58,10 +58,10 @@ export class RunningProvisioner {
       events: { record: (note) => void this.events.push(note) },
       serverMinor: () => 37,
       connect,
-      heartbeat: Object.assign(new Heartbeat("provisioner", clock, 60_000), {
-        beat: () => (this.looks += 1),
-      }),
+      limits: new WatchedLimits({ api, clock, random: systemRandom, log: this.log }),
       settings: {
+        webhookEnabled: true,
+        policyParameter: "",
         injection: parseInjectionSettings(environment, "1.0.0").settings,
         pod: { namespace: peersNamespace, name: "webhook-0", uid: "webhook-0" },
         provisioner: {
@@ -77,9 +77,10 @@ export class RunningProvisioner {
       },
     });
     const { signal } = this.#ending;
-    this.#running = this.provisioner.lead({ epoch: 1 }, signal).catch((error: unknown) => {
+    this.#running = this.provisioner.lead(signal).catch((error: unknown) => {
       if (!signal.aborted) throw error;
     });
+    for (const heartbeat of this.provisioner.heartbeats()) heartbeat.beat = () => void (this.reconciles += 1);
   }
 
   async stop(): Promise<void> {

@@ -2,12 +2,12 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Log } from "../../../lib/runtime/Log.ts";
 import { systemClock } from "../../../lib/runtime/Clock.ts";
-import { ProbeServer } from "../../../webhook/admission/ProbeServer.ts";
+import { ProbeServer } from "../../../lib/runtime/serving/ProbeServer.ts";
 import { WebhookMetrics } from "../../../webhook/admission/WebhookMetrics.ts";
 
 const silent: Log = { debug: () => {}, info: () => {}, warn: () => {}, error: () => {} };
 
-test("probes tell what is missing, and metrics are Prometheus's text", async () => {
+test("probes say what is missing, and metrics are Prometheus's text", async () => {
   const metrics = new WebhookMetrics("1.2.3");
   metrics.decided({ action: "inject", mode: "container", patch: [], warnings: [] }, false, 0.0002);
   metrics.refused("not-json");
@@ -18,7 +18,6 @@ test("probes tell what is missing, and metrics are Prometheus's text", async () 
     liveness: () => [],
     readiness: () => missing,
     registry: metrics.registry,
-    links: () => [],
     clock: systemClock,
     log: silent,
   });
@@ -48,7 +47,6 @@ test("a body that can't be parsed is no failure of the webhook", async (context)
     liveness: () => [],
     readiness: () => [],
     registry: new WebhookMetrics("1.2.3").registry,
-    links: () => [],
     clock: systemClock,
     log: silent,
   });

@@ -70,9 +70,12 @@ describe("a provisioner's copies", () => {
     }
     await clock.advance(60_000);
     assert.equal(await revision(), "1.1");
-    const heartbeat = provisioner.looks;
+    const heartbeat = provisioner.reconciles;
     await clock.advance(600_000);
-    assert.ok(provisioner.looks - heartbeat <= 25, `${provisioner.looks - heartbeat} looks in ten minutes`);
+    assert.ok(
+      provisioner.reconciles - heartbeat <= 25,
+      `${provisioner.reconciles - heartbeat} reconciles in ten minutes`,
+    );
     await provisioner.stop();
   });
 

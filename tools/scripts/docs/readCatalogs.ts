@@ -103,7 +103,8 @@ export async function readCatalogs(): Promise<readonly PageCatalog[]> {
       section: "Endpoints of the webhook",
       entries: await readEndpoints(
         "webhook/admission/AdmissionServer.ts",
-        "webhook/admission/ProbeServer.ts",
+        "lib/runtime/serving/ProbeServer.ts",
+        "webhook/Webhook.ts",
       ),
     },
     { section: "Why a pod gets no agent", entries: named(Object.keys(skipReasons)) },

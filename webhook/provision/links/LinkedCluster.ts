@@ -17,29 +17,30 @@ import { type Link, readLink } from "./readLink.ts";
 
 export interface LinkedClusterOptions {
   readonly name: string;
-  /** This cluster's. */
+  /** This cluster's API. */
   readonly api: KubeApi;
-  /** Where the link's Secret is. */
+  /** The namespace of the link's Secret. */
   readonly peersNamespace: string;
   /** Opens another cluster's API. */
   readonly connect: (connection: KubeConnection) => KubeApi & { close(): void };
   readonly clock: Clock;
   readonly random: Random;
-  /** The list, or what is known of it, may have changed. */
+  /** Called when the list or the link's state may have changed. */
   readonly onChange: () => void;
 }
 
 /** Duration of a watch in milliseconds. Each costs one request, and proves that the list is current. */
 const watchDuration = 60_000;
 
-/** Milliseconds of failures that are not worth a word, such as the restart of an API server. */
+/** Failures are reported only after this many milliseconds, so that the restart of an API server is not. */
 const grace = 10_000;
 
+/** Milliseconds to wait while the link is unusable, unless its Secret changes. */
 const idle = 60_000;
 
 /**
- * Follows the list of one linked cluster. Nothing that happens there ends this process, or takes the last valid list
- * away: only the deletion of the link's Secret does.
+ * Follows the list of one linked cluster. No failure of that cluster ends this process. The last valid list stays until
+ * the link's Secret is deleted.
  */
 export class LinkedCluster {
   readonly name: string;
@@ -49,16 +50,16 @@ export class LinkedCluster {
   #data = "";
   /** Undefined until the Secret is known. */
   #link: Link | LinkFault | undefined;
-  /** What the last readable link says: a broken Secret takes no validators away. */
+  /** From the last valid Secret, so that a broken one removes no validators. */
   #mirrorsAll = false;
   #choice: MirrorChoice | undefined;
   #following: NestedAbort | undefined;
   #remote: Reflector<ConfigMap> | undefined;
   #list: LinkedList | undefined;
-  /** What is wrong with the list that is stored there now. */
-  #fault: LinkFault | undefined;
-  /** When `#list` was last known to be current, in monotonic milliseconds. */
-  #provenAt = -Infinity;
+  /** Why the other cluster's current list is invalid. */
+  #listFault: LinkFault | undefined;
+  /** When `#list` was last known to be current, in monotonic milliseconds. `#remote` may know a later time. */
+  #confirmedAt = -Infinity;
 
   constructor(options: LinkedClusterOptions) {
     const { name, peersNamespace: namespace } = options;
@@ -81,7 +82,6 @@ export class LinkedCluster {
 
   /** Which validators of the last valid list become peers here; undefined before the first. */
   get choice(): MirrorChoice | undefined {
-    this.#choice ??= this.#list && chooseMirrored(this.#list.peers, this.#mirrorsAll);
     return this.#choice;
   }
 
@@ -97,17 +97,16 @@ export class LinkedCluster {
 
   /** Milliseconds since the list was last known to be current; infinite before the first. */
   age(): number {
-    const now = this.#options.clock.monotonic();
-    if (!this.#fault && this.#remote) this.#provenAt = Math.max(this.#provenAt, now - this.#remote.age());
-    return now - this.#provenAt;
+    const sinceConfirmed = this.#options.clock.monotonic() - this.#confirmedAt;
+    return this.#remote && !this.#listFault ? Math.min(sinceConfirmed, this.#remote.age()) : sinceConfirmed;
   }
 
   /** Why the list is not current; undefined if it is, or nothing is known yet. */
-  trouble(): LinkFault | undefined {
+  fault(): LinkFault | undefined {
     const link = this.#link;
     if (!link || "problem" in link) return link;
     const failure = this.#remote?.failure();
-    if (!failure || this.age() < grace) return this.#fault;
+    if (!failure || this.age() < grace) return this.#listFault;
     const isExpired = link.expiresAt !== undefined && link.expiresAt <= this.#options.clock.now();
     return explainFailure(failure, isExpired);
   }
@@ -127,17 +126,16 @@ export class LinkedCluster {
     const data = JSON.stringify(secret?.data ?? null);
     if (data === this.#data) return;
     this.#data = data;
-    this.#choice = undefined;
     this.#link = secret ? readLink(secret) : faultOf("no-secret");
     if ("mirrorsAll" in this.#link) this.#mirrorsAll = this.#link.mirrorsAll;
     if (!secret) {
       this.#mirrorsAll = false;
       this.#list = undefined;
-      this.#provenAt = -Infinity;
+      this.#confirmedAt = -Infinity;
     }
     this.#following?.abort();
     this.#changed.notify();
-    this.#options.onChange();
+    this.#updateChoice();
   }
 
   async #follow(signal: AbortSignal): Promise<void> {
@@ -153,14 +151,14 @@ export class LinkedCluster {
     const api = this.#options.connect(link.connection);
     const following = new NestedAbort(signal);
     this.#following = following;
-    this.#fault = undefined;
+    this.#listFault = undefined;
     const remote = new Reflector<ConfigMap>({
       ...this.#options,
       api: new RateLimitedReader(api, this.#options.clock),
       collection: { apiVersion: "v1", kind: "ConfigMap", ...link.list },
       maxAge: watchDuration,
       relistOnFailure: true,
-      onChange: () => this.#take(remote.items().values().next().value),
+      onChange: () => this.#onList(remote.items().values().next().value),
     });
     this.#remote = remote;
     let failure: unknown;
@@ -170,28 +168,37 @@ export class LinkedCluster {
       signal.throwIfAborted();
       if (!following.signal.aborted) failure = error;
     } finally {
-      this.age();
+      this.#saveAge();
       this.#remote = undefined;
       following.release();
       api.close();
     }
-    if (failure !== undefined) await this.#endure(failure, signal);
+    if (failure !== undefined) await this.#backOff(failure, signal);
   }
 
-  /** For an answer that nothing here expects. Reads again after a minute, or when the link changes. */
-  async #endure(failure: unknown, signal: AbortSignal): Promise<void> {
-    this.#fault = faultOf("bad-list", failure instanceof Error ? failure.message : String(failure));
+  /** Handles an unexpected answer: waits for a minute, or until the link changes. */
+  async #backOff(failure: unknown, signal: AbortSignal): Promise<void> {
+    this.#listFault = faultOf("bad-list", failure instanceof Error ? failure.message : String(failure));
     this.#options.onChange();
     await this.#changed.wait(this.#options.clock, idle, signal);
   }
 
-  #take(stored: ConfigMap | undefined): void {
+  #onList(stored: ConfigMap | undefined): void {
     const read = readLinkedList(stored);
-    // The age of the list so far counts until now.
-    this.age();
-    this.#fault = "problem" in read ? read : undefined;
+    this.#saveAge();
+    this.#listFault = "problem" in read ? read : undefined;
     if (!("problem" in read)) this.#list = read;
-    this.#choice = undefined;
+    this.#updateChoice();
+  }
+
+  /** Call it before the reflector ends or its content turns invalid: its age then no longer applies to `#list`. */
+  #saveAge(): void {
+    const age = this.age();
+    this.#confirmedAt = this.#options.clock.monotonic() - age;
+  }
+
+  #updateChoice(): void {
+    this.#choice = this.#list && chooseMirrored(this.#list.peers, this.#mirrorsAll);
     this.#options.onChange();
   }
 }

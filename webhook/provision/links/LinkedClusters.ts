@@ -1,5 +1,4 @@
 import type { LinkStatus } from "../../../lib/contract/status/LinkStatus.ts";
-import { names } from "../../../lib/contract/names.ts";
 import type { EventRecorder } from "../../../lib/kube/EventRecorder.ts";
 import type { Log } from "../../../lib/runtime/Log.ts";
 import { type Task, runTasks } from "../../../lib/runtime/runTasks.ts";
@@ -7,6 +6,7 @@ import type { LinkObservation } from "../plan/ProvisionObservation.ts";
 import { describeOmitted, type MirrorChoice, mostMirrored } from "./chooseMirrored.ts";
 import { LinkedCluster, type LinkedClusterOptions } from "./LinkedCluster.ts";
 import { type LinkFault, faultOf } from "./LinkFault.ts";
+import { LinkReport } from "./LinkReport.ts";
 
 export interface LinkedClustersOptions extends Omit<LinkedClusterOptions, "name"> {
   readonly clusters: readonly string[];
@@ -18,21 +18,17 @@ export interface LinkedClustersOptions extends Omit<LinkedClusterOptions, "name"
 /** Milliseconds between two reports. */
 const period = 10_000;
 
-/** Milliseconds before a token's expiry in which the log tells of it. */
-const lastDays = 7 * 86_400_000;
-
 /** Follows the lists of all linked clusters, each independently of the others. */
 export class LinkedClusters {
   readonly #options: LinkedClustersOptions;
   readonly #clusters: readonly LinkedCluster[];
-  /** The last reported state of each link, and the uid of its list. */
-  readonly #told = new Map<string, string>();
-  readonly #lists = new Map<string, string>();
+  readonly #report: LinkReport;
   /** Uid of this cluster's own list. */
   #ownList: string | undefined;
 
   constructor(options: LinkedClustersOptions) {
     this.#options = options;
+    this.#report = new LinkReport(options);
     this.#clusters = options.clusters.map((name) => new LinkedCluster({ ...options, name }));
   }
 
@@ -42,13 +38,16 @@ export class LinkedClusters {
       `link to cluster ${cluster.name}`,
       (inner) => cluster.run(inner),
     ]);
-    await runTasks({ ...Object.fromEntries(follow), links: (inner) => this.#report(inner) }, signal);
+    await runTasks({ ...Object.fromEntries(follow), links: (inner) => this.#reportLoop(inner) }, signal);
     signal.throwIfAborted();
   }
 
-  /** `ownList` is the uid of this cluster's ConfigMap: a link that leads to it mirrors nothing. */
-  observe(ownList: string | undefined): readonly LinkObservation[] {
-    this.#ownList = ownList;
+  /** Takes the uid of this cluster's own list: a link that leads to it mirrors nothing. */
+  setOwnList(uid: string | undefined): void {
+    this.#ownList = uid;
+  }
+
+  observe(): readonly LinkObservation[] {
     return this.#clusters.map((cluster) => ({
       cluster: cluster.name,
       peers: this.#choiceOf(cluster)?.mirrored,
@@ -59,7 +58,7 @@ export class LinkedClusters {
     return this.#clusters.map((cluster) => {
       const { expiresAt, list, name } = cluster;
       const age = cluster.age();
-      const trouble = this.#faultOf(cluster);
+      const fault = this.#findMisconfiguration(cluster) ?? cluster.fault();
       const { mirrored = [], omitted = [] } = this.#choiceOf(cluster) ?? {};
       return {
         cluster: name,
@@ -70,20 +69,20 @@ export class LinkedClusters {
           omitted: omitted.length,
           omittedDetail: `a link carries at most ${mostMirrored} validators; left out: ${describeOmitted(omitted)}`,
         }),
-        ...trouble,
+        ...fault,
         ...(expiresAt !== undefined && { expiresAt: new Date(expiresAt).toISOString() }),
       };
     });
   }
 
-  /** Undefined while nothing is known: what is mirrored then stays. */
+  /** Undefined while the cluster's list is unknown; its slices then stay. */
   #choiceOf(cluster: LinkedCluster): MirrorChoice | undefined {
-    if (cluster.unlinked || this.#mistakeOf(cluster)) return { mirrored: [], omitted: [] };
+    if (cluster.unlinked || this.#findMisconfiguration(cluster)) return { mirrored: [], omitted: [] };
     return cluster.choice;
   }
 
-  /** A link that must not be used, although it works. */
-  #mistakeOf(cluster: LinkedCluster): LinkFault | undefined {
+  /** Finds a link that works, but leads to this cluster or to the same one as an earlier link. */
+  #findMisconfiguration(cluster: LinkedCluster): LinkFault | undefined {
     const uid = cluster.list?.uid;
     if (uid === undefined) return undefined;
     if (uid === this.#ownList) return faultOf("itself");
@@ -91,60 +90,17 @@ export class LinkedClusters {
     return first === cluster ? undefined : faultOf("repeated", first?.name);
   }
 
-  #faultOf(cluster: LinkedCluster): LinkFault | undefined {
-    return this.#mistakeOf(cluster) ?? cluster.trouble();
-  }
-
-  async #report(signal: AbortSignal): Promise<void> {
+  async #reportLoop(signal: AbortSignal): Promise<void> {
     const { clock, onStatus } = this.#options;
     try {
       for (;;) {
         const links = this.status();
         onStatus(links);
-        for (const [index, link] of links.entries()) this.#tell(link, this.#clusters[index]?.list?.uid);
+        for (const [index, link] of links.entries()) this.#report.add(link, this.#clusters[index]?.list?.uid);
         await clock.sleep(period, signal);
       }
     } finally {
       onStatus([]);
     }
-  }
-
-  /** Logs each change of a link's state once, and problems also as Events of its Service. */
-  #tell(link: LinkStatus, uid: string | undefined): void {
-    const { cluster, detail, listed, mirrored, problem } = link;
-    const expires = this.#expiresSoon(link) ? `; its token expires at ${link.expiresAt}: link it again` : "";
-    const state = problem ?? `${uid} ${listed} ${mirrored} ${link.omitted}${expires}`;
-    if (state === this.#told.get(cluster) || (problem === undefined && uid === undefined)) return;
-    this.#told.set(cluster, state);
-    if (problem === undefined) {
-      const isOther = (this.#lists.get(cluster) ?? uid) !== uid;
-      this.#lists.set(cluster, uid ?? "");
-      const remark = isOther ? "; it has another list than before: do two clusters have this name?" : expires;
-      const sentence = `mirroring ${mirrored} of ${listed} validators of cluster ${cluster}${remark}`;
-      this.#options.log.info({ event: "link.followed", cluster, list: uid, listed, mirrored }, sentence);
-      this.#tellOmitted(link);
-      return;
-    }
-    const kept = mirrored > 0 ? `; its ${mirrored} validators stay listed` : "";
-    const note = `cluster ${cluster} is not followed: ${detail}${kept}`;
-    this.#options.log.warn({ event: "link.failed", cluster, reason: problem }, note);
-    this.#record(cluster, { type: "Warning", reason: "LinkFailing", action: "Follow", note });
-  }
-
-  #tellOmitted({ cluster, omitted, omittedDetail }: LinkStatus): void {
-    if (omitted === undefined) return;
-    const note = `cluster ${cluster} has too many validators: ${omittedDetail}`;
-    this.#options.log.warn({ event: "link.truncated", cluster, omitted }, note);
-    this.#record(cluster, { type: "Warning", reason: "LinkTruncated", action: "Follow", note });
-  }
-
-  #record(cluster: string, event: Omit<Parameters<EventRecorder["record"]>[0], "regarding">): void {
-    const service = { apiVersion: "v1", kind: "Service", namespace: this.#options.peersNamespace };
-    const regarding = { ...service, name: `${names.linkService}${cluster}` };
-    this.#options.events.record({ ...event, regarding });
-  }
-
-  #expiresSoon({ expiresAt }: LinkStatus): boolean {
-    return expiresAt !== undefined && Date.parse(expiresAt) - this.#options.clock.now() < lastDays;
   }
 }

@@ -8,22 +8,21 @@ import type {
 } from "../../../lib/kube/KubeApi.ts";
 import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
 import type { Clock } from "../../../lib/runtime/Clock.ts";
+import { TokenBucket } from "../../../lib/runtime/TokenBucket.ts";
 
 type Reader = Pick<KubeApi, "list" | "watch">;
 
-/** A token bucket: one request or event for each `interval` milliseconds, and `burst` of them after a quiet time. */
-const interval = 1_000;
-const burst = 5;
+/** Requests and watch events: one a second, and five at once after a quiet time. */
+const rate = { burst: 5, interval: 1_000 };
 
 /**
- * Limits how often another cluster's API server gets this process's attention, which admission and the Lease need too.
+ * Limits the rate of requests to, and events from, another cluster, so that it can't starve admission and the election.
  * A watch that sends more ends as expired: the reader then lists the latest state instead of working off a backlog.
  */
 export class RateLimitedReader implements Reader {
   readonly #api: Reader;
   readonly #clock: Clock;
-  /** When the bucket is full again, in monotonic milliseconds. */
-  #fullAt = -Infinity;
+  readonly #bucket = new TokenBucket(rate);
 
   constructor(api: Reader, clock: Clock) {
     this.#api = api;
@@ -55,9 +54,7 @@ export class RateLimitedReader implements Reader {
 
   /** True if it had to wait. */
   async #takeToken(signal: AbortSignal): Promise<boolean> {
-    const now = this.#clock.monotonic();
-    this.#fullAt = Math.max(this.#fullAt, now) + interval;
-    const wait = this.#fullAt - now - burst * interval;
+    const wait = this.#bucket.take(this.#clock.monotonic());
     if (wait > 0) await this.#clock.sleep(wait, signal);
     return wait > 0;
   }

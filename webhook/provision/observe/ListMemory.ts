@@ -14,13 +14,13 @@ function isCredible(list: ConfigMap): boolean {
 export class ListMemory {
   #last: ConfigMap | undefined;
 
-  /** Undefined until there was one. */
+  /** Undefined before the first list. */
   get last(): ConfigMap | undefined {
     return this.#last;
   }
 
-  /** Notes the present list; undefined if there is none. */
-  see(list: ConfigMap | undefined): void {
+  /** Takes the current list, or undefined if there is none. */
+  remember(list: ConfigMap | undefined): void {
     if (!list) return;
     if (this.#last && isCredible(this.#last) && !isCredible(list)) return;
     this.#last = list;

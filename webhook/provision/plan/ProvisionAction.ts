@@ -18,6 +18,11 @@ export type ProvisionOutcome =
   | { readonly result: "foreign" }
   | { readonly result: "failed"; readonly error: ApiError };
 
+export interface ActionOutcome {
+  readonly action: ProvisionAction;
+  readonly outcome: ProvisionOutcome;
+}
+
 /** Identifies an object in messages and maps: `Kind NAMESPACE/NAME`, or `Kind NAME`. */
 export function objectId({ kind, metadata }: KubeObject): string {
   const { namespace, name = "" } = metadata;

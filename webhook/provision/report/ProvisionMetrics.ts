@@ -2,12 +2,12 @@ import type { LinkStatus } from "../../../lib/contract/status/LinkStatus.ts";
 import type { ListCheckMetrics } from "../survey/ListCheck.ts";
 import type { SurveyMetrics } from "../survey/Surveyor.ts";
 
-/** The number of objects that the provisioner can't keep as they should be, by cause. */
+/** The number of objects that the provisioner can't maintain, by cause. */
 export interface ProblemCounts {
   /** An object of the same name belongs to someone else. */
   readonly foreign: number;
   readonly failed: number;
-  /** Others change or delete them again and again. */
+  /** Others keep changing or deleting them. */
   readonly contested: number;
   /** Service accounts without rights, because their namespace has too many. */
   readonly unbound: number;
@@ -24,4 +24,6 @@ export interface ProvisionMetrics extends SurveyMetrics, ListCheckMetrics {
   missingAccounts(counts: ReadonlyMap<string, number>): void;
   /** All linked clusters. */
   links(links: readonly LinkStatus[]): void;
+  /** Whether the injection policy's ConfigMap exists. */
+  parameter(found: boolean): void;
 }

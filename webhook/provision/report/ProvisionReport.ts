@@ -2,15 +2,19 @@ import type { ProvisionError } from "../../../lib/contract/status/ProvisionError
 import type { ApiError } from "../../../lib/kube/ApiError.ts";
 import type { EventNote, EventRecorder } from "../../../lib/kube/EventRecorder.ts";
 import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
+import { ChangeFilter } from "../../../lib/runtime/ChangeFilter.ts";
 import type { EventName, Log } from "../../../lib/runtime/Log.ts";
+import { findCopyObstacle } from "../plan/list/planCopies.ts";
+import { isOwn } from "../plan/ownership.ts";
 import { type CrowdedNamespace, accountLimit } from "../plan/planBindings.ts";
-import { type ProvisionAction, type ProvisionOutcome, objectId } from "../plan/ProvisionAction.ts";
+import {
+  type ProvisionAction,
+  type ProvisionOutcome,
+  objectId,
+  type ActionOutcome,
+} from "../plan/ProvisionAction.ts";
+import type { ProvisionObservation, ProvisionSettings } from "../plan/ProvisionObservation.ts";
 import type { ProblemCounts } from "./ProvisionMetrics.ts";
-
-export interface ActionOutcome {
-  readonly action: ProvisionAction;
-  readonly outcome: ProvisionOutcome;
-}
 
 const events = {
   create: ["provision.created", "created"],
@@ -31,11 +35,12 @@ function title({ kind, metadata }: KubeObject): string {
 export class ProvisionReport {
   readonly #log: Log;
   readonly #events: Pick<EventRecorder, "record">;
-  /** By objectId. */
+  readonly #reported = new ChangeFilter();
+  /** By object ID. */
   readonly #problems = new Map<string, "foreign" | "failed">();
-  /** The last error of each failed place. */
+  /** The last error of each failed object. */
   readonly #errors = new Map<string, ProvisionError>();
-  /** Reported places. */
+  /** IDs of the objects that others keep changing. */
   #contested: ReadonlySet<string> = new Set();
   /** The number of service accounts without rights, by namespace. */
   #unbound: ReadonlyMap<string, number> = new Map();
@@ -45,7 +50,7 @@ export class ProvisionReport {
     this.#events = events;
   }
 
-  /** Places (objectId) that objects of others take. */
+  /** IDs of the objects that belong to someone else. */
   foreign(): readonly string[] {
     return [...this.#problems].filter(([, kind]) => kind === "foreign").map(([name]) => name);
   }
@@ -54,7 +59,7 @@ export class ProvisionReport {
     return [...this.#problems].filter(([, kind]) => kind === "failed").map(([name]) => name);
   }
 
-  /** Why the failed places can't be written. */
+  /** Why the failed objects can't be written. */
   errors(): readonly ProvisionError[] {
     return [...this.#errors.values()];
   }
@@ -68,7 +73,32 @@ export class ProvisionReport {
     };
   }
 
-  /** Reports delayed repairs; `contested` has all places that others keep changing. */
+  /** Logs once that the provisioner did not create the list, or that it was edited. `watchFailed` covers a stale one. */
+  addList(observed: ProvisionObservation, { peersNamespace, peersConfigMap }: ProvisionSettings): void {
+    const { original } = observed;
+    const object = `ConfigMap ${peersNamespace}/${peersConfigMap}`;
+    const isAdopted = original !== undefined && !isOwn(original, peersNamespace);
+    if (isAdopted && this.#reported.changed("adopted", original.metadata.uid))
+      this.#log.info(
+        { event: "provision.adopted", object },
+        `using ${object}, which this provisioner did not create`,
+      );
+    if (findCopyObstacle(observed) !== "edited") this.#reported.forget("edited");
+    else if (this.#reported.changed("edited"))
+      this.#log.warn(
+        { event: "provision.withheld", object },
+        `${object} was edited: its hash or revision does not match; copies keep the last valid list until the leading agent repairs it`,
+      );
+  }
+
+  watchFailed(what: string, error: ApiError): void {
+    this.#log.warn(
+      { event: "provision.failed", err: error },
+      `can't watch ${what}: ${error.message}; retrying, and deleting nothing meanwhile`,
+    );
+  }
+
+  /** Reports delayed repairs; `contested` has the IDs of all objects that others keep changing. */
   addContested(withheld: readonly ProvisionAction[], contested: ReadonlySet<string>): void {
     for (const { object } of withheld) {
       const key = objectId(object);
@@ -96,15 +126,16 @@ export class ProvisionReport {
     this.#unbound = new Map(crowded.map(({ namespace, accounts }) => [namespace, accounts - accountLimit]));
   }
 
-  /** Reports one look's outcomes; `planned` has the places of all its actions, executed or delayed. */
-  add(outcomes: readonly ActionOutcome[], planned: ReadonlySet<string>): void {
+  /** Reports the outcomes of one reconcile; `actions` includes those that were delayed. */
+  add(outcomes: readonly ActionOutcome[], actions: readonly ProvisionAction[]): void {
     const done = outcomes.filter(({ outcome }) => outcome.result === "done").map(({ action }) => action);
     this.#reportDone(done);
     for (const { action, outcome } of outcomes)
       if (outcome.result === "done" && outcome.from !== undefined) this.#reportTakeover(action, outcome.from);
     for (const action of done) if (action.why !== undefined) this.#reportRepair(action, action.why);
-    for (const { action, outcome } of outcomes) this.#note(action.object, outcome);
+    for (const { action, outcome } of outcomes) this.#trackProblem(action.object, outcome);
     // A problem without an action is solved.
+    const planned = new Set(actions.map(({ object }) => objectId(object)));
     for (const key of this.#problems.keys()) if (!planned.has(key)) this.#problems.delete(key);
     for (const key of this.#errors.keys()) if (this.#problems.get(key) !== "failed") this.#errors.delete(key);
   }
@@ -145,7 +176,7 @@ export class ProvisionReport {
     this.#record(object, { reason: "ObjectRepaired", note: `${title(object)} ${sentence}` });
   }
 
-  #note(object: KubeObject, outcome: ProvisionOutcome): void {
+  #trackProblem(object: KubeObject, outcome: ProvisionOutcome): void {
     if (outcome.result === "foreign") this.#reportForeign(object);
     else if (outcome.result === "failed") this.#reportFailure(object, outcome.error);
     else this.#problems.delete(objectId(object));

@@ -2,11 +2,12 @@ import { ApiError } from "../../../lib/kube/ApiError.ts";
 import type { EventRecorder } from "../../../lib/kube/EventRecorder.ts";
 import type { KubeApi } from "../../../lib/kube/KubeApi.ts";
 import type { ClusterPod } from "../../../lib/kube/KubeObject.ts";
+import { ChangeFilter } from "../../../lib/runtime/ChangeFilter.ts";
 import type { Clock } from "../../../lib/runtime/Clock.ts";
 import type { Log } from "../../../lib/runtime/Log.ts";
 import type { ProvisionMetrics } from "../report/ProvisionMetrics.ts";
 import { accountKey, type AccountCheckRecord, planAccountChecks } from "./planAccountChecks.ts";
-import type { PodObservation } from "./surveyPods.ts";
+import { type PodObservation, regardingPod } from "./surveyPods.ts";
 import { type ServiceAccount, readServiceAccount } from "../plan/ProvisionObservation.ts";
 
 interface AccountCheckOptions {
@@ -37,7 +38,7 @@ const advice =
 export class AccountCheck {
   readonly #options: AccountCheckOptions;
   readonly #records = new Map<string, AccountCheckRecord>();
-  #failing = false;
+  readonly #reported = new ChangeFilter();
 
   constructor(options: AccountCheckOptions) {
     this.#options = options;
@@ -49,7 +50,7 @@ export class AccountCheck {
     try {
       for (;;) {
         const observed = observe();
-        if (observed) await this.#look(observed, signal);
+        if (observed) await this.#checkDue(observed, signal);
         await clock.sleep(period, signal);
       }
     } finally {
@@ -57,7 +58,7 @@ export class AccountCheck {
     }
   }
 
-  async #look({ injected, namespaces }: PodObservation, signal: AbortSignal): Promise<void> {
+  async #checkDue({ injected, namespaces }: PodObservation, signal: AbortSignal): Promise<void> {
     const pods = injected.filter(({ metadata }) => namespaces.has(metadata.namespace ?? ""));
     const accounts = new Map(
       pods.flatMap(readServiceAccount).map((account) => [accountKey(account), account]),
@@ -90,15 +91,14 @@ export class AccountCheck {
     const { api, log } = this.#options;
     try {
       await api.get({ apiVersion: "v1", kind: "ServiceAccount", ...account }, { signal, metadataOnly: true });
-      this.#failing = false;
+      this.#reported.forget("failing");
       return true;
     } catch (error) {
       signal.throwIfAborted();
       if (!(error instanceof ApiError)) throw error;
       if (error.status === 404) return false;
       const sentence = `can't check service account ${accountKey(account)}: ${error.message}; retrying`;
-      if (!this.#failing) log.warn({ event: "provision.failed", err: error }, sentence);
-      this.#failing = true;
+      if (this.#reported.changed("failing")) log.warn({ event: "provision.failed", err: error }, sentence);
       return undefined;
     }
   }
@@ -107,11 +107,9 @@ export class AccountCheck {
     const key = accountKey(account);
     for (const pod of pods) {
       if (!readServiceAccount(pod).some((one) => accountKey(one) === key)) continue;
-      const { namespace = "", name = "", uid } = pod.metadata;
-      const regarding = { apiVersion: "v1", kind: "Pod", namespace, name, ...(uid !== undefined && { uid }) };
       const note = `service account ${account.name} does not exist, so the peer agent has no rights: ${advice}`;
       this.#options.events.record({
-        regarding,
+        regarding: regardingPod(pod),
         type: "Warning",
         reason: "ServiceAccountMissing",
         action: "Survey",

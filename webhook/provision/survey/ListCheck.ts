@@ -1,6 +1,7 @@
 import { parsePeerDocument } from "../../../lib/contract/parsePeerDocument.ts";
 import type { EventRecorder } from "../../../lib/kube/EventRecorder.ts";
 import { type ClusterPod, type ConfigMap, objectKey } from "../../../lib/kube/KubeObject.ts";
+import { ChangeFilter } from "../../../lib/runtime/ChangeFilter.ts";
 import type { Clock } from "../../../lib/runtime/Clock.ts";
 import type { Log } from "../../../lib/runtime/Log.ts";
 import { countByNamespace, type PodObservation, regardingPod } from "./surveyPods.ts";
@@ -34,7 +35,7 @@ export class ListCheck {
   readonly #options: ListCheckOptions;
   /** The uids of the pods that the last check found missing. */
   #suspects: ReadonlySet<string | undefined> = new Set();
-  #reported = "";
+  readonly #reported = new ChangeFilter();
 
   constructor(options: ListCheckOptions) {
     this.#options = options;
@@ -75,8 +76,8 @@ export class ListCheck {
       events.record({ regarding, type: "Warning", reason: "ValidatorNotListed", action: "Survey", note });
     }
     const names = pods.map(objectKey).toSorted();
-    if (names.join() === this.#reported) return;
-    this.#reported = names.join();
+    if (names.length === 0 && !this.#reported.has("pods")) return;
+    if (!this.#reported.changed("pods", names.join())) return;
     const fields = { event: "pods.unlisted", unlisted: names.slice(0, 20) } as const;
     if (names.length === 0) log.info(fields, "all running validator pods are listed again");
     else

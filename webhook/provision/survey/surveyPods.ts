@@ -2,7 +2,7 @@ import type { EventNote } from "../../../lib/kube/EventRecorder.ts";
 import type { ClusterPod } from "../../../lib/kube/KubeObject.ts";
 import { describeOutdatedAgent } from "../../inject/describeOutdatedAgent.ts";
 import type { InjectionSettings } from "../../inject/injectionSettings.ts";
-import { planInjection } from "../../inject/planInjection.ts";
+import type { planInjection } from "../../inject/planInjection.ts";
 import { type NamespaceLimits, withoutUsage } from "../../inject/resources/findObstacles.ts";
 import { hasEnded } from "../../inject/Pod.ts";
 
@@ -11,7 +11,7 @@ export interface PodObservation {
   /** Enabled namespaces with their labels. */
   readonly namespaces: ReadonlyMap<string, Readonly<Record<string, string>>>;
   readonly injected: readonly ClusterPod[];
-  /** Validators, and pods whose label requests an agent, without one. */
+  /** Pods without an agent that are validators, or whose label requests one. */
   readonly bare: readonly ClusterPod[];
 }
 
@@ -23,13 +23,13 @@ export interface PodSurvey {
   readonly outdated: readonly ClusterPod[];
 }
 
-interface SurveyOptions {
+export interface SurveyOptions {
   readonly settings: InjectionSettings;
   readonly serverMinor: number;
   /** A namespace's rules for the resources of pods: they may leave nothing for an agent. */
   readonly limits: (namespace: string) => NamespaceLimits;
-  /** What decides about new pods: the webhook (default), or the injection policy. */
-  readonly plan?: typeof planInjection;
+  /** Decides about new pods as the webhook or the injection policy does. */
+  readonly plan: typeof planInjection;
 }
 
 /**
@@ -38,7 +38,7 @@ interface SurveyOptions {
  */
 export function surveyPods(
   { namespaces, injected, bare }: PodObservation,
-  { settings, serverMinor, limits, plan = planInjection }: SurveyOptions,
+  { settings, serverMinor, limits, plan }: SurveyOptions,
 ): PodSurvey {
   const missing = bare.filter((pod) => {
     const { namespace = "" } = pod.metadata;

@@ -2,8 +2,7 @@ import type { KubeApi } from "../../../lib/kube/KubeApi.ts";
 import type { Clock } from "../../../lib/runtime/Clock.ts";
 import type { Heartbeat } from "../../../lib/runtime/Heartbeat.ts";
 import type { Random } from "../../../lib/runtime/Random.ts";
-import { objectId, type ProvisionAction } from "../plan/ProvisionAction.ts";
-import type { ActionOutcome } from "../report/ProvisionReport.ts";
+import { objectId, type ProvisionAction, type ActionOutcome } from "../plan/ProvisionAction.ts";
 import { CopyTurns } from "./CopyTurns.ts";
 import { ProvisionWriter } from "./ProvisionWriter.ts";
 import { RepairLimiter } from "./RepairLimiter.ts";
@@ -15,7 +14,7 @@ interface ActionRunnerOptions {
   readonly clock: Clock;
   readonly random: Random;
   readonly peersNamespace: string;
-  readonly heartbeat?: Heartbeat;
+  readonly heartbeat: Heartbeat;
 }
 
 interface RoundResult {
@@ -24,7 +23,7 @@ interface RoundResult {
   readonly withheld: readonly ProvisionAction[];
 }
 
-/** Milliseconds between two attempts at what all agents need: the list, the Lease and the rights to them. */
+/** Milliseconds between two attempts to write what all agents need: the list, the Lease and the rights to them. */
 const slowestRetry = 5_000;
 
 /** Concurrent writes. */
@@ -38,23 +37,23 @@ const concurrency = 8;
 export class ActionRunner {
   readonly #options: ActionRunnerOptions;
   readonly #writer: ProvisionWriter;
-  readonly #pace: WriteLimiter;
+  readonly #limiter: WriteLimiter;
   readonly #retries: RetryBackoff;
   readonly #repairs = new RepairLimiter();
   readonly #turns = new CopyTurns();
-  /** Places of the repairs that the last round delayed. */
+  /** IDs of the objects whose repair the last round delayed. */
   #withheld: ReadonlySet<string> = new Set();
 
   constructor(options: ActionRunnerOptions) {
     this.#options = options;
     this.#writer = new ProvisionWriter(options.api, options.peersNamespace);
-    this.#pace = new WriteLimiter(options.clock);
+    this.#limiter = new WriteLimiter(options.clock);
     this.#retries = new RetryBackoff(options.random);
   }
 
   /** Executes the actions that are due, but not all copies at once. Rejects only if aborted. */
   async run(actions: readonly ProvisionAction[], signal: AbortSignal): Promise<RoundResult> {
-    this.#retries.keep(new Set(actions.map(({ object }) => objectId(object))));
+    this.#retries.retain(new Set(actions.map(({ object }) => objectId(object))));
     const now = this.#options.clock.monotonic();
     const due = actions.filter(({ object }) => this.#retries.isDue(objectId(object), now));
     const withheld = due.filter(
@@ -74,7 +73,7 @@ export class ActionRunner {
     return { outcomes, withheld };
   }
 
-  /** Places that others keep changing. */
+  /** IDs of the objects that others keep changing. */
   contested(): ReadonlySet<string> {
     return this.#repairs.contested(this.#options.clock.monotonic());
   }
@@ -91,17 +90,17 @@ export class ActionRunner {
 
   async #act(action: ProvisionAction, signal: AbortSignal): Promise<ActionOutcome> {
     const { clock, heartbeat, peersNamespace } = this.#options;
-    await this.#pace.next(sizeOf(action), signal);
+    await this.#limiter.wait(sizeOf(action), signal);
     // Hundreds of writes take longer than the heartbeat allows.
-    heartbeat?.beat();
+    heartbeat.beat();
     if (this.#isInTenantNamespace(action)) this.#repairs.tried(action, clock.monotonic());
     const outcome = await this.#writer.write(action, signal);
-    const place = objectId(action.object);
+    const id = objectId(action.object);
     const now = clock.monotonic();
-    const isForAll = action.object.metadata.namespace === peersNamespace;
+    const isShared = action.object.metadata.namespace === peersNamespace;
     if (outcome.result === "failed")
-      this.#retries.failed(place, now, outcome.error.retryAfter, isForAll ? slowestRetry : undefined);
-    else this.#retries.settled(place);
+      this.#retries.failed(id, now, outcome.error.retryAfter, isShared ? slowestRetry : undefined);
+    else this.#retries.forget(id);
     if (outcome.result === "done" && this.#isInTenantNamespace(action)) this.#repairs.done(action, now);
     return { action, outcome };
   }

@@ -1,7 +1,7 @@
 import { objectId, type ProvisionAction } from "../plan/ProvisionAction.ts";
 import { timeFor, sizeOf } from "./WriteLimiter.ts";
 
-/** Milliseconds of copying before the provisioner looks for more urgent writes. */
+/** Milliseconds of copying before the provisioner checks for more urgent writes. */
 const roundTime = 5_000;
 
 /**
@@ -9,7 +9,7 @@ const roundTime = 5_000;
  * list changes in between.
  */
 export class CopyTurns {
-  /** Places that had their turn while others still wait. */
+  /** IDs of the copies that had their turn while others still wait. */
   readonly #served = new Set<string>();
 
   /** True if some copies still wait for their turn. */

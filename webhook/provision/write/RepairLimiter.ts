@@ -1,25 +1,24 @@
 import { hash } from "node:crypto";
 import { isPortLabel } from "../../../lib/contract/validatorServices.ts";
 import type { ConfigMap, RoleBinding } from "../../../lib/kube/KubeObject.ts";
+import { TokenBucket } from "../../../lib/runtime/TokenBucket.ts";
 import { copiedAnnotations } from "../plan/list/listIntegrity.ts";
 import { objectId, type ProvisionAction } from "../plan/ProvisionAction.ts";
 
-/** A token bucket for each object: this many repairs at once, then one every `interval` milliseconds. */
-const burst = 5;
-
-const interval = 30_000;
+/** Repairs of one object: five at once, then one in 30 s. */
+const rate = { burst: 5, interval: 30_000 };
 
 /** Milliseconds after which an object without a write is forgotten. */
-const memory = 3_600_000;
+const retention = 3_600_000;
 
 interface Repairs {
+  readonly bucket: TokenBucket;
   /** The last written content. */
-  readonly content: string;
-  readonly left: number;
-  /** When `left` was computed, in monotonic milliseconds. */
-  readonly at: number;
-  /** `left` reached 0, and has not refilled completely since. */
-  readonly contested: boolean;
+  content: string;
+  /** The time of the last write or delayed repair. */
+  activeAt: number;
+  /** A repair had to wait. This counts until the bucket is full again. */
+  throttled: boolean;
 }
 
 /**
@@ -34,46 +33,46 @@ export class RepairLimiter {
   /** Returns false if the action is a repair that must wait. */
   admits(action: ProvisionAction, now: number): boolean {
     const repairs = this.#objects.get(objectId(action.object));
-    return repairs?.content !== this.#contentOf(action) || refilled(repairs, now).left >= 1;
+    return repairs?.content !== this.#contentOf(action) || repairs.bucket.tokens(now) >= 1;
   }
 
-  /** Notes that the action waits. */
+  /** Records that the action has to wait. */
   withheld(action: ProvisionAction, now: number): void {
-    const place = objectId(action.object);
-    const repairs = this.#objects.get(place);
-    if (repairs) this.#objects.set(place, { ...refilled(repairs, now), contested: true });
+    const repairs = this.#objects.get(objectId(action.object));
+    if (!repairs) return;
+    repairs.throttled = true;
+    repairs.activeAt = now;
   }
 
-  /** Notes an attempt, before its outcome is known. */
+  /** Records an attempt, before its outcome is known. */
   tried(action: ProvisionAction, now: number): void {
-    const place = objectId(action.object);
-    const repairs = this.#objects.get(place);
-    if (!repairs || repairs.content !== this.#contentOf(action)) return;
-    const { left, ...rest } = refilled(repairs, now);
-    this.#objects.set(place, { ...rest, left: left - 1 });
+    const repairs = this.#objects.get(objectId(action.object));
+    if (repairs?.content !== this.#contentOf(action)) return;
+    if (repairs.bucket.isFull(now)) repairs.throttled = false;
+    repairs.bucket.take(now);
+    repairs.activeAt = now;
   }
 
-  /** Notes a successful write. */
+  /** Records a successful write. */
   done(action: ProvisionAction, now: number): void {
-    for (const [place, { at }] of this.#objects) if (now - at > memory) this.#objects.delete(place);
-    const place = objectId(action.object);
-    const before = this.#objects.get(place) ?? { left: burst, at: now, contested: false };
-    this.#objects.set(place, { ...refilled(before, now), content: this.#contentOf(action) });
+    for (const [id, { activeAt }] of this.#objects) if (now - activeAt > retention) this.#objects.delete(id);
+    const id = objectId(action.object);
+    const before = this.#objects.get(id) ?? { bucket: new TokenBucket(rate), throttled: false };
+    this.#objects.set(id, { ...before, content: this.#contentOf(action), activeAt: now });
   }
 
-  /** Places that others keep changing, or did until recently. */
+  /** IDs of the objects that others keep changing, or did until recently. */
   contested(now: number): ReadonlySet<string> {
-    const found = [...this.#objects].filter(([, repairs]) => refilled(repairs, now).contested);
-    return new Set(found.map(([place]) => place));
+    const found = [...this.#objects].filter(([, { bucket, throttled }]) => throttled && !bucket.isFull(now));
+    return new Set(found.map(([id]) => id));
   }
 
-  /** Milliseconds until the first of these places may be repaired; Infinity without any. */
-  untilNext(places: Iterable<string>, now: number): number {
-    const waits = [...places].map((place) => {
-      const repairs = this.#objects.get(place);
-      return repairs ? Math.max(0, (1 - refilled(repairs, now).left) * interval) : 0;
-    });
-    return Math.min(Infinity, ...waits);
+  /** Milliseconds until the first of these objects may be repaired; Infinity without any. */
+  untilNext(ids: Iterable<string>, now: number): number {
+    return Math.min(
+      Infinity,
+      ...[...ids].map((id) => this.#objects.get(id)?.bucket.untilAvailable(now) ?? 0),
+    );
   }
 
   /** Ignores labels and annotations that others may have added. */
@@ -93,9 +92,4 @@ export class RepairLimiter {
     this.#digests.set(data, digest);
     return digest;
   }
-}
-
-function refilled<T extends Pick<Repairs, "left" | "at" | "contested">>(repairs: T, now: number): T {
-  const left = Math.min(burst, repairs.left + (now - repairs.at) / interval);
-  return { ...repairs, left, at: now, contested: repairs.contested && left < burst };
 }

@@ -11,9 +11,7 @@ interface Failures {
   readonly due: number;
 }
 
-/**
- * Backoff for each key separately, up to 30 s. All times are monotonic milliseconds.
- */
+/** Exponential backoff for each key, up to 30 s, as in client-go's workqueue. Times are monotonic milliseconds. */
 export class RetryBackoff {
   readonly #random: Random;
   readonly #failures = new Map<string, Failures>();
@@ -34,12 +32,12 @@ export class RetryBackoff {
     this.#failures.set(key, { count: count + 1, due: now + delay });
   }
 
-  settled(key: string): void {
+  forget(key: string): void {
     this.#failures.delete(key);
   }
 
   /** Forgets all other keys. */
-  keep(keys: ReadonlySet<string>): void {
+  retain(keys: ReadonlySet<string>): void {
     for (const key of this.#failures.keys()) if (!keys.has(key)) this.#failures.delete(key);
   }
 

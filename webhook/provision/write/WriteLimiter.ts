@@ -1,4 +1,5 @@
 import type { Clock } from "../../../lib/runtime/Clock.ts";
+import { TokenBucket } from "../../../lib/runtime/TokenBucket.ts";
 import type { ProvisionAction } from "../plan/ProvisionAction.ts";
 
 /**
@@ -29,23 +30,21 @@ export function timeFor(bytes: number): number {
  */
 export class WriteLimiter {
   readonly #clock: Clock;
-  #free = -Infinity;
-  /** When all bytes would have been written at the sustained rate. */
-  #sustainedUntil = -Infinity;
+  readonly #bytes = new TokenBucket({ burst, interval: 1 / sustained });
+  /** When the next write may start, in monotonic milliseconds. */
+  #nextAt = -Infinity;
 
   constructor(clock: Clock) {
     this.#clock = clock;
   }
 
   /** Resolves when the next write, of this many bytes, may start. */
-  async next(bytes: number, signal: AbortSignal): Promise<void> {
+  async wait(bytes: number, signal: AbortSignal): Promise<void> {
     for (;;) {
       const now = this.#clock.monotonic();
-      const left = this.#free - now;
+      const left = this.#nextAt - now;
       if (left <= 0) {
-        this.#sustainedUntil = Math.max(this.#sustainedUntil, now) + bytes / sustained;
-        const earliest = this.#sustainedUntil - burst / sustained;
-        this.#free = Math.max(now + spacing, now + bytes / peak, earliest);
+        this.#nextAt = now + Math.max(spacing, bytes / peak, this.#bytes.take(now, bytes));
         return;
       }
       await this.#clock.sleep(left, signal);

@@ -18,7 +18,7 @@ function edited(revision: string): ConfigMap {
 /** Returns the list that the memory holds after it sees these in order. */
 function after(...seen: readonly (ConfigMap | undefined)[]): ConfigMap | undefined {
   const memory = new ListMemory();
-  for (const each of seen) memory.see(each);
+  for (const each of seen) memory.remember(each);
   return memory.last;
 }
 

@@ -28,14 +28,14 @@ describe("RetryBackoff", () => {
 
   it("starts over when it has worked, or when it was no longer to be done", () => {
     const retries = new RetryBackoff(random);
-    for (const forget of [() => retries.settled("it"), () => retries.keep(new Set(["another"]))]) {
+    for (const forget of [() => retries.forget("it"), () => retries.retain(new Set(["another"]))]) {
       for (const now of [0, 1_000, 3_000]) retries.failed("it", now);
       assert.equal(retries.untilNext(3_000), 2_000);
       forget();
       assert.equal(retries.untilNext(3_000), Infinity);
       retries.failed("it", 4_000);
       assert.equal(retries.untilNext(4_000), 500);
-      retries.settled("it");
+      retries.forget("it");
     }
   });
 });

@@ -5,12 +5,12 @@ import { VirtualClock } from "../../../lab/VirtualClock.ts";
 
 it("five hundred writes begin within thirty seconds, five within a quarter of one, and never more than 20 in any second", async () => {
   const clock = new VirtualClock();
-  const pace = new WriteLimiter(clock);
+  const limiter = new WriteLimiter(clock);
   const { signal } = new AbortController();
   const begun: number[] = [];
   const write = async (count: number): Promise<void> => {
     for (let index = 0; index < count; index += 1) {
-      await pace.next(10_000, signal);
+      await limiter.wait(10_000, signal);
       begun.push(clock.monotonic());
     }
   };
@@ -30,10 +30,10 @@ it("five hundred writes begin within thirty seconds, five within a quarter of on
 
 it("a full list is copied twice a second, however many namespaces there are", async () => {
   const clock = new VirtualClock();
-  const pace = new WriteLimiter(clock);
+  const limiter = new WriteLimiter(clock);
   let begun = 0;
   const copying = Array.from({ length: 20 }, async () => {
-    await pace.next(2 ** 20, new AbortController().signal);
+    await limiter.wait(2 ** 20, new AbortController().signal);
     begun += 1;
   });
   await clock.advance(5_000);
@@ -44,12 +44,12 @@ it("a full list is copied twice a second, however many namespaces there are", as
 
 it("ten minutes of changes to a full list fill no more than a third of etcd's 2 GiB", async () => {
   const clock = new VirtualClock();
-  const pace = new WriteLimiter(clock);
+  const limiter = new WriteLimiter(clock);
   const ending = new AbortController();
   let bytes = 0;
   const copying = (async () => {
     for (;;) {
-      await pace.next(2 ** 20, ending.signal);
+      await limiter.wait(2 ** 20, ending.signal);
       bytes += 2 ** 20;
     }
   })();
