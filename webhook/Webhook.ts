@@ -35,7 +35,7 @@ export interface WebhookOptions {
   readonly connect: ProvisionerOptions["connect"];
 }
 
-/** The half of the webhook that the API server calls. */
+/** The part of the webhook that the API server calls. */
 interface Admission {
   readonly server: AdmissionServer;
   readonly certificates: CertificateSource;

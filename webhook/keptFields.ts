@@ -8,10 +8,13 @@ import { reduceCopy } from "./provision/plan/list/ListCopy.ts";
 /** Marks the mirror pod of a static pod. */
 const mirror = "kubernetes.io/config.mirror";
 
-/** Bytes of other annotations below which the agent's always fit. */
-const roomy = 128 * 1024;
+/** While the other annotations have fewer bytes than this, injection always has room for its own. */
+const safeAnnotationBytes = 128 * 1024;
 
-/** Keeps the annotations that injection reads. It also checks the size of all, so many others leave their size. */
+/**
+ * Keeps the annotations that injection reads. Injection also checks their total size, so if the others are large, an
+ * entry records their size.
+ */
 function keepAnnotations(value: unknown): unknown {
   if (typeof value !== "object" || value === null) return value;
   const isKept = ([name]: readonly [string, unknown]): boolean => name.startsWith(prefix) || name === mirror;
@@ -21,12 +24,12 @@ function keepAnnotations(value: unknown): unknown {
     .reduce((bytes, [name, text]) => bytes + Buffer.byteLength(name) + Buffer.byteLength(String(text)), 0);
   return {
     ...Object.fromEntries(entries.filter(isKept)),
-    ...(omitted > roomy && { [omittedAnnotationBytes]: String(omitted) }),
+    ...(omitted > safeAnnotationBytes && { [omittedAnnotationBytes]: String(omitted) }),
   };
 }
 
 /**
- * What is left of a pod with an agent whose other fields are too large: enough for its rights and its Service. Without
+ * The fields to keep of an injected pod that is too large: enough for its rights and its Service. Without
  * an owner and a readiness probe, neither it nor a validator beside it is evicted.
  */
 const essentials: FieldTree = {
@@ -45,7 +48,7 @@ const container = {
   env: keepAgentVariables,
   ports: { name: true, containerPort: true, hostPort: true, protocol: true },
   resources: { requests: true, limits: true },
-  // Only whether there is one.
+  // Keeps only whether there is a probe.
   readinessProbe: {},
 } as const;
 
@@ -103,7 +106,7 @@ export const keptFields: KeptFields = {
       },
     },
   },
-  // Those that count have at most 500 subjects; see accountLimit.
+  // Our bindings have at most 500 subjects; see accountLimit.
   RoleBinding: {
     characters: 256 * 1024,
     fields: {

@@ -63,7 +63,7 @@ test("an IPv6 address to listen on is taken out of its brackets", () => {
   });
 });
 
-test("further names are a list, selectors are taken as they stand", () => {
+test("further names are a list, selectors are taken unchanged", () => {
   const environment = {
     CERTIFICATE_NAMES: "127.0.0.1,webhook.test",
     NAMESPACE_SELECTOR: "team=a,example.org/b=,control-plane notin (true)",

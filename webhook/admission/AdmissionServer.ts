@@ -90,8 +90,8 @@ export class AdmissionServer {
   }
 
   /**
-   * Accepts no more connections; resolves when every received request has its response. Ends those that are not whole
-   * after 5 s: a server that closes no longer checks their time (nodejs/node 63452).
+   * Accepts no more connections; resolves when every received request has its response. Ends requests that are still
+   * incomplete after 5 s: a server that closes no longer checks their time (nodejs/node 63452).
    */
   async close(): Promise<void> {
     this.drain();

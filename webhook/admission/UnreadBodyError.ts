@@ -1,4 +1,4 @@
-/** The client is at fault that its body was not read to the end. The connection can't serve another request. */
+/** A body was not read to the end, through the client's fault. The connection can't serve another request. */
 export class UnreadBodyError extends Error {
   override readonly name = "UnreadBodyError";
   readonly reason: "incomplete" | "too-large";

@@ -7,7 +7,7 @@ import { UnreadBodyError } from "./UnreadBodyError.ts";
 export interface ReadBodyOptions {
   readonly limits: Pick<AdmissionLimits, "body" | "values">;
   readonly budget: BodyBudget;
-  /** The client's. */
+  /** The client's IP address. */
   readonly address: string;
 }
 

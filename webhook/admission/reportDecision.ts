@@ -6,7 +6,7 @@ import type { AdmissionRequest } from "./admissionReview.ts";
 /** Characters; an Event's note holds 1,024 bytes. */
 export const maxDetail = 1_000;
 
-/** Characters of an object's name; nobody has checked this one. */
+/** The maximum length of an object's name. The API server has not validated the name in a review yet. */
 const longestName = 253;
 
 /**

@@ -42,7 +42,7 @@ export interface InjectionContext {
   readonly server: { readonly minor: number };
   /** For a workload's template: names of its volume claim templates. */
   readonly claims?: readonly string[];
-  /** The namespace's; absent if unknown. */
+  /** The namespace's LimitRanges and quotas; absent if unknown. */
   readonly limits?: NamespaceLimits;
   readonly namespace: {
     readonly name: string;

@@ -59,7 +59,7 @@ export interface Pod {
   };
 }
 
-/** True by the operator's label, in any letter case. */
+/** True if the operator's label says so, in any letter case. */
 export function isValidator({ metadata }: Pick<Pod, "metadata">): boolean {
   return metadata?.labels?.[labels.nodeType]?.toLowerCase() === "validator";
 }
@@ -71,11 +71,11 @@ export function injectionLabel({ metadata }: Pick<Pod, "metadata">): string | un
 
 /** Whether the pod's labels ask for an agent. A misspelled injection label asks, too. */
 export function wantsAgent(pod: Pick<Pod, "metadata">): boolean {
-  const wish = injectionLabel(pod);
-  return wish === undefined ? isValidator(pod) : wish !== "disabled";
+  const requested = injectionLabel(pod);
+  return requested === undefined ? isValidator(pod) : requested !== "disabled";
 }
 
-/** A stored pod, as far as it tells whether it still runs. */
+/** The fields of a stored pod that show whether it still runs. */
 interface StoredPod {
   readonly metadata: { readonly deletionTimestamp?: string };
   readonly status?: { readonly phase?: string };

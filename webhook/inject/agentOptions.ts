@@ -33,7 +33,7 @@ interface ReadAgentOptions {
   readonly options: AgentOptions;
   /** A sentence for each invalid or unknown annotation, with its value and what is allowed. */
   readonly problems: readonly string[];
-  /** A sentence for each amount that makes no sense for an agent. The options are without it. */
+  /** A sentence for each amount that makes no sense for an agent. The options ignore these amounts. */
   readonly slips: readonly string[];
 }
 
@@ -54,14 +54,14 @@ const agentNames: readonly string[] = [
   names.agentMemoryLimit,
 ];
 
-/** Also ours, but no settings: the webhook or an operator puts them on pods. */
+/** Our annotations that are not settings: the webhook or an operator puts them on pods. */
 const otherNames: ReadonlySet<string> = new Set([names.injectedVersion, names.advertiseAddress]);
 
 function quote(value: string): string {
   return JSON.stringify(value.length > 60 ? `${value.slice(0, 60)}…` : value);
 }
 
-/** Unknown annotations that get a sentence each; one more sentence counts the others. */
+/** The number of unknown annotations that get a sentence each; one more sentence counts the others. */
 const named = 8;
 
 /** Characters of an annotation's name (prefix of 253, slash, 63). */

@@ -60,7 +60,9 @@ function meaning(variable: string, value: string): unknown {
   return known[variable]?.kind.parse(value) ?? value;
 }
 
-/** Agents before 0.2.0 know only their variable. The tag of a pinned image tells more than the webhook's version. */
+/**
+ * Agents before 0.2.0 know only their variable. The tag of a pinned image takes precedence over the webhook's version.
+ */
 function keepsStaticPeers({ metadata }: AgentPod): boolean {
   const own = metadata?.annotations ?? {};
   const pinned = /:(v?\d+\.\d+\.[\w.-]*)(?:@|$)/.exec(own[annotations.agentImage] ?? "")?.[1];
@@ -79,7 +81,7 @@ function keepsRemovedPeer(
   return addresses(env.get(staticPeers.variable)).some((address) => !wanted.has(address));
 }
 
-/** The command line may look at a webhook before 0.3.0, which writes no DROP_PEERS. */
+/** The command line may inspect a webhook before 0.3.0, which writes no DROP_PEERS. */
 function writesDropPeers({ version }: InjectionSettings): boolean {
   return !/^v?0\.[0-2]\./.test(version);
 }
@@ -100,8 +102,9 @@ export function missingDropPeers(pod: AgentPod, settings: InjectionSettings): "d
 
 /**
  * The settings of a pod's agent that only a restart would change. These don't count: a variable that the pod lacks,
- * because an older webhook did not write it yet; static peers, if the agent follows the chart's ConfigMap; resources and
- * the pull policy, which VPA and AlwaysPullImages change. Empty if the settings are unknown, or the annotations invalid.
+ * because an older webhook did not write it yet; static peers, if the agent follows the chart's ConfigMap; resources
+ * and the pull policy, which VPA and AlwaysPullImages change. Empty if the settings are unknown, or the annotations
+ * invalid.
  */
 export function changedSettings(pod: AgentPod, settings: InjectionSettings): readonly ChangedSetting[] {
   const agent = findAgent(pod);

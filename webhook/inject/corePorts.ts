@@ -9,7 +9,7 @@ export interface CorePorts {
   readonly corePeerPort: number;
 }
 
-/** The fields of a pod that tell Core's ports. */
+/** The fields of a pod that determine Core's ports. */
 export interface PodWithPorts {
   readonly metadata?: Pick<PodMetadata, "labels" | "annotations"> | null | undefined;
   readonly spec?: { readonly containers?: readonly Pick<PodContainer, "ports">[] | undefined } | undefined;

@@ -34,12 +34,12 @@ function isAgentPresent(pod: Pod): boolean {
 
 function fromLabels(pod: Pod): Ineligibility | undefined {
   const own = pod.metadata?.labels ?? {};
-  const wish = injectionLabel(pod);
-  if (wish === "disabled")
+  const requested = injectionLabel(pod);
+  if (requested === "disabled")
     return { reason: "pod-disabled", detail: `label ${labels.injection} is "disabled" on the pod` };
   if (own[labels.injected] === "true" && isAgentPresent(pod))
     return { reason: "already-injected", detail: `the pod has the container ${names.container}` };
-  if (wish !== undefined && wish !== "enabled")
+  if (requested !== undefined && requested !== "enabled")
     return {
       reason: "invalid-label",
       detail: `${labels.injection} is ${JSON.stringify(own[labels.injection])}, and must be enabled or disabled`,

@@ -7,7 +7,10 @@ export type SidecarDecision =
 /** The first minor version of Kubernetes with native sidecars by default (KEP-753). */
 const firstNative = 29;
 
-/** The first whose nodes all have them: kubelets may be three minor versions older (Kubernetes version skew policy). */
+/**
+ * The first version in which all nodes support them: kubelets may be three minor versions older (Kubernetes version
+ * skew policy).
+ */
 const nativeOnAllNodes = firstNative + 3;
 
 /**

@@ -1,7 +1,7 @@
-/** Stand-ins count up from here; no setting has a number as large. */
-const first = 9_000_000_000;
+/** Placeholders count up from here; no setting has such a large number. */
+const firstPlaceholder = 9_000_000_000;
 
-const standIn = /9\d{9}/g;
+const placeholder = /9\d{9}/g;
 
 /** Conditions by the type of a field, such as `Object.spec.containers.ports`; items of lists by `TYPE[NAME]`. */
 export type FieldConditions = Readonly<Record<string, string>>;
@@ -18,26 +18,30 @@ export function quote(text: string): string {
 }
 
 /**
- * Turns objects that the webhook's own code makes into CEL. What is known only once there is a pod has a stand-in in
- * them, a number that occurs nowhere else; `write` puts the stand-in's expression in its place.
+ * Translates objects from the webhook's own code into CEL. A value that depends on the pod has a placeholder, which is
+ * a number that occurs nowhere else. `write` replaces each placeholder with its expression.
  */
 export class CelTemplate {
   readonly #expressions: string[] = [];
 
-  /** Stands for a text that this expression gives as a text. */
+  /** A placeholder for a string field. The expression must return a string. */
   text(expression: string): string {
     return String(this.number(expression));
   }
 
-  /** Stands for a number that this expression gives as a text. */
+  /** A placeholder for an integer field. The expression must return a string of digits. */
   number(expression: string): number {
-    return first + this.#expressions.push(expression) - 1;
+    return firstPlaceholder + this.#expressions.push(expression) - 1;
   }
 
-  /** The value in CEL, as an object of this type. A field or item with a condition is there only if that holds. */
+  /**
+   * The value in CEL, as an object of this type. A field or item with a condition appears only if the condition is
+   * true.
+   */
   write(value: unknown, type: string, conditions: FieldConditions = {}): string {
     if (typeof value === "string") return this.#writeText(value);
-    if (typeof value === "number" && value >= first) return `int(${this.#writeText(String(value))})`;
+    if (typeof value === "number" && value >= firstPlaceholder)
+      return `int(${this.#writeText(String(value))})`;
     if (typeof value !== "object" || value === null) return JSON.stringify(value);
     const optional = (written: string, condition: string | undefined): readonly [string, string] =>
       condition === undefined
@@ -59,8 +63,10 @@ export class CelTemplate {
   }
 
   #writeText(text: string): string {
-    const fixed = text.split(standIn);
-    const filled = [...text.matchAll(standIn)].map(([found]) => this.#expressions[Number(found) - first]);
+    const fixed = text.split(placeholder);
+    const filled = [...text.matchAll(placeholder)].map(
+      ([found]) => this.#expressions[Number(found) - firstPlaceholder],
+    );
     const parts = fixed.flatMap((part, index) => [part === "" ? [] : quote(part), filled[index] ?? []]);
     return parts.flat().join(" + ") || "''";
   }

@@ -17,13 +17,13 @@ function larger(a: string, b: string): string {
   return `(quantity(${a}).compareTo(quantity(${b})) >= 0 ? ${a} : ${b})`;
 }
 
-/** What the parameter lacks has the webhook's default, so that a parameter of another version works. */
+/** A key that the parameter lacks gets the webhook's default, so that a parameter of another version works. */
 function defaults(): Readonly<Record<string, unknown>> {
   const { settings } = parseInjectionSettings({}, "");
   return { ...(settings satisfies InjectionSettings), ...settings.resources };
 }
 
-/** The settings with the pod's annotations and declared ports laid over them, as texts. */
+/** The settings as strings, overridden by the pod's annotations and declared ports. */
 function settingVariables(): readonly PolicyVariable[] {
   const given = defaults();
   const parameter = (name: string, key: string): string =>
@@ -43,7 +43,7 @@ function settingVariables(): readonly PolicyVariable[] {
   ];
 }
 
-/** Only pods have it, no settings. */
+/** Comes only from the pod; there is no setting for it. */
 const candidate: PolicyVariable = {
   name: "candidate",
   expression: `${annotated(annotations.candidate)}.orValue(${isValidator} ? 'true' : 'auto')`,
@@ -76,8 +76,8 @@ const readAmounts = (text: string): string =>
   `(${text} == '' ? {} : ${text}.split(',').transformMapEntry(i, entry, {entry.split('=')[0]: entry.split('=')[1]}))`;
 
 /**
- * The agent's requests and limits: where the namespace has LimitRanges those that the provisioner has worked out for
- * such pods, otherwise as `combineResources` has them.
+ * The agent's requests and limits. In a namespace with LimitRanges, the provisioner has computed them for each kind of
+ * pod. Elsewhere they follow `combineResources`.
  */
 const resources: readonly PolicyVariable[] = [
   {
@@ -138,9 +138,9 @@ const amountsOf = (containers: string): string =>
   `${containers}.map(c, quantity(string(c.?resources[?of[0]][?of[1]].orValue('0'))).asApproximateFloat())`;
 
 /**
- * Whether the pod with its agent stays within a key of the parameter, such as requests.cpu=500m. If the pod alone does
- * not, then either the server refuses it anyway, or the key is older than what the pod's predecessor left free: the agent
- * alone has to fit. An init container counts together with all sidecars, even with those that start after it. Half a
+ * Whether the pod with its agent stays within a bound in the parameter, such as requests.cpu=500m. If the pod alone
+ * exceeds it, only the agent has to fit: either the server refuses the pod anyway, or the bound still counts the pod's
+ * predecessor. An init container counts together with all sidecars, even with those that start after it. Half a
  * thousandth makes up for inexact sums.
  */
 function staysWithin(
@@ -207,7 +207,7 @@ const isNamed = `variables.containers.exists(c, c.name == ${quote(names.containe
 
 const injectionLabel = `variables.labels[?${quote(labels.injection)}].orValue('enabled').lowerAscii()`;
 
-/** Why a pod gets no agent, the first that holds; in the order of the webhook. */
+/** The reasons why a pod gets no agent, in the webhook's order. The first match wins. */
 const obstacles: readonly (readonly [SkipReason, string])[] = [
   ["already-injected", `variables.labels[?${quote(labels.injected)}].orValue('') == 'true' && ${isNamed}`],
   ["invalid-label", `${injectionLabel} != 'enabled'`],
@@ -233,12 +233,12 @@ const obstacles: readonly (readonly [SkipReason, string])[] = [
     `variables.annotations.map(name, size(bytes(name)) + size(bytes(variables.annotations[name]))).sum() > ${256 * 1024 - 100}`,
   ],
   [
-    // Whether an annotation's amounts suit the LimitRange would take a trial, too.
+    // Only a ResourceTrial could check an annotation's amounts against the LimitRange.
     "limit-range",
     `variables.folded == 'none' || variables.folded != '' && (variables.sharesPodResources || [${amountAnnotations.map(([name]) => quote(name)).join(", ")}].exists(name, name in variables.given))`,
   ],
   [
-    // Only a trial would tell what the agent needs so that the pod keeps the limit that follows from its containers'.
+    // Only a ResourceTrial could find resources for the agent that preserve the pod's derived limit.
     "pod-resources",
     "variables.sharesPodResources && ['cpu', 'memory'].exists(r, !object.spec.resources.?limits[?r].hasValue() && " +
       "variables.containers.all(c, c.?resources.?limits[?r].hasValue()))",
@@ -281,7 +281,7 @@ export function decisionVariables(): readonly PolicyVariable[] {
 export function warningExpression(): string {
   const reasons = [...new Set(obstacles.map(([reason]) => reason))];
   const texts = reasons.map((reason) => `${quote(reason)}: ${quote(skipReasons[reason])}`);
-  // By now the API server has filled in the limit for whose lack a pod with resources of its own was left out.
+  // A pod with pod-level resources was skipped for a missing limit, which the API server has filled in since.
   const unknown = `variables.sharesPodResources ? ${quote(skipReasons["pod-resources"])} : 'no injection policy was in effect'`;
   return [
     `(variables.obstacle == '' ? (${unknown}) : {${texts.join(", ")}}[variables.obstacle])`,

@@ -17,7 +17,7 @@ type PodKind = (typeof podKinds)[number];
 
 const resources = ["cpu", "memory"] as const;
 
-/** In the place of resources: no agent fits into such pods. */
+/** Replaces the resources if no agent fits into such pods. */
 export const unfit = "none";
 
 /** The smallest container of this kind that the LimitRanges may let through. */
@@ -49,7 +49,7 @@ function write({ requests = {}, limits = {} }: ContainerResources = {}): string 
   return `${side(requests)};${side(limits)}`;
 }
 
-/** The agent's resources in pods of this kind, worked out by the webhook's own code on the smallest of them. */
+/** The agent's resources in pods of this kind, as the webhook's own code plans them for the smallest such pod. */
 function resourcesFor(
   kind: PodKind,
   settings: InjectionSettings,
@@ -123,7 +123,7 @@ export function foldLimits(
     items: range.items.filter(({ type }) => type === "Container"),
   }));
   const ofPods = limits.ranges.flatMap(({ items }) => items.filter(({ type }) => type === "Pod"));
-  // A ratio of the whole pod would take a trial with each pod.
+  // A ratio for the whole pod would need a ResourceTrial for each pod.
   const hasPodRatio = ofPods.some(({ maxLimitRequestRatio }) => Object.keys(maxLimitRequestRatio).length > 0);
   if (limits.ranges.length > 0)
     for (const kind of podKinds)

@@ -13,19 +13,19 @@ import { policySettings } from "./policySettings.ts";
 
 /** The parts of admission policies' `spec` that are about pods. */
 export interface InjectionPolicy {
-  /** Of both policies. */
+  /** Shared by both policies. */
   readonly matchConditions: readonly { readonly name: string; readonly expression: string }[];
   readonly variables: readonly PolicyVariable[];
-  /** Of the MutatingAdmissionPolicy. */
+  /** For the MutatingAdmissionPolicy. */
   readonly mutations: readonly {
     readonly patchType: "JSONPatch";
     readonly jsonPatch: { readonly expression: string };
   }[];
-  /** Of the ValidatingAdmissionPolicy that warns: it sees the pod after the mutation. */
+  /** For the ValidatingAdmissionPolicy that warns: it sees the pod after the mutation. */
   readonly validations: readonly PolicyValidation[];
 }
 
-/** Key of the parameter with the version that stands in the pod's annotation. */
+/** The parameter's key for the version in the pod's annotation. */
 export const versionKey = "VERSION";
 
 /** A pod that has everything on which the agent's fields depend. */
@@ -43,7 +43,7 @@ const container = "Object.spec.containers";
 
 const onPodNetwork = "!object.spec.?hostNetwork.orValue(false)";
 
-/** When the agent has what the sample pod's has. */
+/** The conditions under which an agent gets these fields of the sample pod's agent. */
 const conditions: FieldConditions = {
   [`${container}.restartPolicy`]: "variables.isNative",
   [`${container}.ports`]: onPodNetwork,
@@ -57,17 +57,17 @@ const conditions: FieldConditions = {
   [`${container}.livenessProbe`]: `${onPodNetwork} && !variables.containers.exists(c, c.name in [${meshProxies.map(quote).join(", ")}])`,
 };
 
-/** The webhook's own patch of the sample pod, with stand-ins for what the settings say. */
+/** The webhook's own patch of the sample pod, with placeholders for the settings. */
 function samplePatch(template: CelTemplate): readonly JsonPatchOperation[] {
   const numbers = new Set(["coreHttpPort", "corePeerPort", "healthPort", "runAsUser"]);
-  const standIns = Object.keys(policySettings).map((name) => {
+  const placeholders = Object.keys(policySettings).map((name) => {
     const expression = `variables.${name}`;
     return [name, numbers.has(name) ? template.number(expression) : template.text(expression)] as const;
   });
   const version = template.text(`params.?data[?${quote(versionKey)}].orValue('unknown')`);
-  // All that a setting may be is within what these types are written out as.
+  // The cast is safe: the patch only writes the settings out, so it accepts a placeholder for any of them.
   const candidate = template.text("variables.candidate");
-  const settings = { ...Object.fromEntries(standIns), candidate, version } as unknown as AgentOptions &
+  const settings = { ...Object.fromEntries(placeholders), candidate, version } as unknown as AgentOptions &
     InjectionSettings;
   const resources = {
     requests: template.text("variables.agentRequests"),
@@ -88,7 +88,7 @@ function writeOperation({ path, value }: JsonPatchOperation, template: CelTempla
   return operation(list, template.write(value, container, conditions));
 }
 
-/** A list or map must be there before something is added to it. */
+/** A list or map must exist before the patch adds to it. */
 const preparations = [
   ["object.metadata.?labels.hasValue()", "/metadata/labels", "Object.metadata.labels{}"],
   ["object.metadata.?annotations.hasValue()", "/metadata/annotations", "Object.metadata.annotations{}"],
@@ -97,9 +97,9 @@ const preparations = [
 ].map(([present, path = "", empty = ""]) => `(${present} ? [] : [${operation(quote(path), empty)}])`);
 
 /**
- * The webhook's injection as expressions for the API server (Kubernetes 1.36). The patch is the webhook's own; what
- * decides about a pod is written for the policy, and a test holds both to the same pods. The parameter is a ConfigMap
- * whose keys are the webhook's environment variables.
+ * The webhook's injection as expressions for the API server (Kubernetes 1.36). The patch comes from the webhook's code.
+ * The decision is written again in CEL, and a test compares both on the same pods. The parameter is a ConfigMap whose
+ * keys are the webhook's environment variables.
  */
 export function injectionPolicy(): InjectionPolicy {
   const template = new CelTemplate();

@@ -44,7 +44,7 @@ function readEntries(text = ""): Readonly<Record<string, string>> {
   return Object.fromEntries(entries) as Readonly<Record<string, string>>;
 }
 
-/** What the policy gives the agent: what is folded for such pods, otherwise what the webhook gives it. */
+/** The agent's resources under the policy: those from foldLimits for such pods, otherwise the webhook's. */
 function agentDemand(pod: Pod, folded: string | undefined, context: InjectionContext): ResourceDemand {
   if (folded !== undefined) {
     const [requests, limits] = folded.split(";").map(readEntries);
@@ -56,7 +56,7 @@ function agentDemand(pod: Pod, folded: string | undefined, context: InjectionCon
   return { requests: readAmounts(given?.requests, needed), limits: readAmounts(given?.limits, needed) };
 }
 
-/** The first amount, such as `limits.cpu`, of which there is too little for the agent, by the rule of staysWithin. */
+/** The first bound, such as `limits.cpu`, that leaves too little for the agent, by the rule of staysWithin. */
 function findExcess(
   { containers, overhead }: PodDemand,
   agent: ResourceDemand,

@@ -6,7 +6,7 @@ import { quote } from "./CelTemplate.ts";
 interface PolicySetting {
   /** Key of the parameter; the webhook's environment variable has the same name. */
   readonly key: string;
-  /** The pod's annotation that goes before. */
+  /** The pod's annotation that overrides it. */
   readonly annotation?: string;
   /** What that annotation must be: a CEL condition on `value`. */
   readonly valid?: string;

@@ -62,8 +62,8 @@ interface Leader {
 }
 
 /**
- * The controller that provides for agents. It runs in the webhook's process, but has its own Lease, watches and metrics.
- * `run` elects one replica, and `lead` lists that replica's tasks. The main one is the Reconciler.
+ * The controller that provides for agents. It runs in the webhook's process, but has its own Lease, watches and
+ * metrics. `run` elects one replica, and `lead` lists that replica's tasks. The main one is the Reconciler.
  *
  * It does not guarantee that only one replica acts at a time, and needs no fencing: each write carries the observed
  * resourceVersion or uid, so a replica that wrongly believes it leads only repeats work.

@@ -26,8 +26,9 @@ export interface AuthorityStoreOptions {
 const watchAge = 60_000;
 
 /**
- * Earlier CAs that stay trusted. Replicas serve certificates of a new CA within seconds, so one is enough; the other is
- * for a CA that is soon replaced again. A number, because clocks differ.
+ * The number of earlier CAs that stay trusted. Replicas serve certificates of a new CA within seconds, so one is
+ * enough; the other is for a CA that is soon replaced again. The limit is a count and not a time, because clocks
+ * differ.
  */
 const maximumPrevious = 2;
 
@@ -35,7 +36,7 @@ const maximumPrevious = 2;
  * Whether no update can write the CA: a Secret's type can't change, and an immutable one not at all (Kubernetes,
  * ValidateSecretUpdate).
  */
-function isFixed({ immutable, type }: Secret): boolean {
+function needsRecreation({ immutable, type }: Secret): boolean {
   return immutable === true || type !== "kubernetes.io/tls";
 }
 
@@ -135,7 +136,7 @@ export class AuthorityStore {
       // Another replica was first; the watch delivers its CA.
       if (error.status === 409) return undefined;
       // A policy may refuse an update with 422, too.
-      if (error.status === 422 && over && isFixed(over)) return this.#remove(over, signal);
+      if (error.status === 422 && over && needsRecreation(over)) return this.#remove(over, signal);
       throw error;
     }
     log.info(
@@ -146,7 +147,7 @@ export class AuthorityStore {
     return authority;
   }
 
-  /** The next look creates it again. */
+  /** The next reconcile creates it again. */
   async #remove(secret: Secret, signal: AbortSignal): Promise<undefined> {
     const { api } = this.#options;
     const uid = secret.metadata.uid;

@@ -50,7 +50,7 @@ async function generatePair(
 /** In milliseconds. */
 export const day = 86_400_000;
 
-/** Milliseconds from the issue of a CA to its end. */
+/** A CA's validity in milliseconds. */
 export const lifetime = 365 * day;
 
 /**

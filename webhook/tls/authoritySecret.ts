@@ -54,7 +54,7 @@ function readPair(secret: Secret, name: string): SigningPair {
   if (!certificate.ca) throw new Error(`${name}.crt is not a CA certificate`);
   const key = createPrivateKey(pair.privateKey);
   if (!certificate.checkPrivateKey(key)) throw new Error(`${name}.key does not match ${name}.crt`);
-  // All that issueLeaf signs with.
+  // issueLeaf signs only with this kind of key.
   if (key.asymmetricKeyDetails?.namedCurve !== "prime256v1")
     throw new Error(`${name}.key is not an ECDSA key on P-256`);
   return pair;

@@ -4,7 +4,10 @@ import { type CertificateAuthority, day, lifetime, type ServingLeaf } from "./Ce
 interface CertificateLife {
   /** Milliseconds since 1970. */
   readonly notAfter: number;
-  /** After two thirds of its life, which begins with its issue: our certificates are valid long before that. */
+  /**
+   * The time after two thirds of its life. The life starts at issuance, not at notBefore, which is 1970 in our
+   * certificates.
+   */
   readonly renewAt: number;
 }
 
@@ -37,8 +40,8 @@ type LeafPlan =
 
 /**
  * Decides whether to issue a leaf: at the start, and for a new CA as soon as the API server trusts that (`trusted`), or
- * if the present leaf has expired anyway. Another leaf of the same CA would end no later. `now` is in milliseconds
- * since 1970.
+ * if the present leaf has expired anyway. It never renews a leaf under the same CA, because both expire together. `now`
+ * is in milliseconds since 1970.
  */
 export function planLeaf(
   leaf: ServingLeaf | undefined,

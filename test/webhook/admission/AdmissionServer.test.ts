@@ -263,7 +263,7 @@ describe("AdmissionServer", () => {
     assert.equal((await admission.post(review(), { path: "/other" })).status, 404);
   });
 
-  test("a new certificate serves new connections, and those that stand go on", async () => {
+  test("a new certificate serves new connections, and open ones continue", async () => {
     await using admission = await TestAdmission.open();
     const agent = new Agent({ keepAlive: true, maxSockets: 1 });
     assert.equal((await admission.post(review(), { agent })).servedBy, "first");

@@ -20,7 +20,7 @@ async function eventsOf(request: Readonly<Record<string, unknown>>): Promise<rea
 const wrong = { "peer-discovery.stellar.org/reload": "sighup" };
 
 describe("an Event", () => {
-  it("tells of a pod whose annotation is wrong, by the name that it has or may get", async () => {
+  it("reports a pod whose annotation is wrong, by the name that it has or may get", async () => {
     const [event] = await eventsOf({ object: pod(wrong) });
     assert.deepEqual(
       [event?.reason, event?.type, event?.regarding.name],

@@ -61,7 +61,7 @@ test("a missing image is reported once", () => {
   ]);
 });
 
-test("what agents would refuse is refused here, before it stands in any pod", () => {
+test("what agents would refuse is refused here, before it reaches any pod", () => {
   const problemsOf = (environment: Readonly<Record<string, string>>): readonly string[] =>
     parseInjectionSettings({ AGENT_IMAGE: "agent:1", ...environment }, "1").problems;
   for (const poll of ["999ms", "0s", "10m1ms", "1h"])

@@ -39,8 +39,11 @@ describe("in a namespace with limits", { skip: control.skip }, () => {
     const context = injectionContext({ limits: limited.limitsOf(namespace) });
     const decision = planPolicyInjection(pod, context);
     const reason = decision.action === "inject" ? "" : skipReasons[decision.reason];
-    const told = hasAgent(created as unknown as StoredPod) ? "" : warnings;
-    assert.ok(reason === "" ? told === "" : told.includes(reason), `${JSON.stringify(decision)}\n${told}`);
+    const reported = hasAgent(created as unknown as StoredPod) ? "" : warnings;
+    assert.ok(
+      reason === "" ? reported === "" : reported.includes(reason),
+      `${JSON.stringify(decision)}\n${reported}`,
+    );
   }
 
   it(`no pod of ${namespaces * podsEach} is refused for its agent, or changes its QoS class`, async () => {

@@ -55,12 +55,12 @@ async function keep(refusal: ApiError) {
   const written = attempts.length - refused.length;
   ending.abort();
   await running;
-  return { refused, written, told: log.about("policy.parameter.failed") };
+  return { refused, written, reported: log.about("policy.parameter.failed") };
 }
 
 describe("limits that the API server does not let into the injection parameter", () => {
   it("are retried with backoff until they are stored, and reported once", async () => {
-    const { refused, written, told } = await keep(
+    const { refused, written, reported } = await keep(
       new ApiError({ status: 403, reason: "Forbidden", message: "not now" }),
     );
     assert.ok(
@@ -68,7 +68,7 @@ describe("limits that the API server does not let into the injection parameter",
       `${refused.length} attempts in ten minutes`,
     );
     assert.equal(written, 1);
-    assert.equal(told.length, 1);
+    assert.equal(reported.length, 1);
   });
 
   it("wait as long as the server asks", async () => {

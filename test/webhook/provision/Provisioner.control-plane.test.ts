@@ -326,7 +326,7 @@ describe("the provisioner on a real API server", { skip: control.skip }, () => {
     );
   });
 
-  it("deletes a copy that a finalizer holds once, and not at every look", async () => {
+  it("deletes a copy that a finalizer holds once, and not at every reconcile", async () => {
     const namespace = await control.namespace("held", enabled);
     await eventually("the copy", patience, () => list(namespace));
     const reference = { apiVersion: "v1", kind: "ConfigMap", namespace, name: "stellar-peers" };
@@ -339,7 +339,7 @@ describe("the provisioner on a real API server", { skip: control.skip }, () => {
       patience,
       async () => (await list(namespace))?.metadata.deletionTimestamp,
     );
-    const told = (): number =>
+    const reported = (): number =>
       running.log
         .about("provision.deleted")
         .filter(
@@ -348,8 +348,8 @@ describe("the provisioner on a real API server", { skip: control.skip }, () => {
         ).length;
     await write({ revision: "7.4" });
     const other = await control.namespace("after-held", enabled);
-    await eventually("a later look", patience, () => list(other));
-    assert.equal(told(), 1);
+    await eventually("a later reconcile", patience, () => list(other));
+    assert.equal(reported(), 1);
     await finalize([]);
     await eventually("it is gone", patience, async () => !(await list(namespace)));
   });
@@ -377,7 +377,7 @@ describe("the provisioner on a real API server", { skip: control.skip }, () => {
     await eventually("the metric is gone", patience, async () => !(await shown()));
   });
 
-  it("tells of a service account that was deleted under a pod: log, Event and metric", async () => {
+  it("reports a service account that was deleted under a pod: log, Event and metric", async () => {
     const namespace = await control.namespace("orphaned", enabled);
     await control.kubectl(["create", "serviceaccount", "validator", "-n", namespace]);
     await createPod(namespace, "v0", "validator");
@@ -387,16 +387,16 @@ describe("the provisioner on a real API server", { skip: control.skip }, () => {
         ({ reason, regarding }) => reason === "ServiceAccountMissing" && regarding.namespace === namespace,
       ),
     );
-    const told = running.log
+    const reported = running.log
       .about("provision.account")
       .filter(({ account }) => account === `${namespace}/validator`);
-    assert.equal(told.length, 1);
+    assert.equal(reported.length, 1);
     await eventually("the metric", patience, async () =>
       (await running.registry.metrics()).includes(`missing_service_accounts{namespace="${namespace}"} 1`),
     );
   });
 
-  it("tells of a quota that forbids the copy, tries again, and serves the other namespaces meanwhile", async () => {
+  it("reports a quota that forbids the copy, tries again, and serves the other namespaces meanwhile", async () => {
     const full = await control.namespace("full", own);
     const hard = { "count/configmaps": "0" };
     await control.kubectl(["create", "quota", "none", "-n", full, "--hard=count/configmaps=0"]);
@@ -415,7 +415,7 @@ describe("the provisioner on a real API server", { skip: control.skip }, () => {
     ]);
     await label(full, "enabled");
     const copy = `ConfigMap ${full}/stellar-peers`;
-    await eventually("it is told", patience, () => running.provisioner.status().failed.includes(copy));
+    await eventually("it is reported", patience, () => running.provisioner.status().failed.includes(copy));
     const other = await control.namespace("beside-full", enabled);
     await eventually("the other copy", patience, () => list(other));
     const tries = (): number => attempts.filter((namespace) => namespace === full).length;
@@ -465,7 +465,7 @@ describe("the provisioner on a real API server", { skip: control.skip }, () => {
     await running.stop();
     const before = await versions();
     start();
-    await eventually("it has looked", patience, () => running.provisioner.status().namespaces.length > 0);
+    await eventually("it has reconciled", patience, () => running.provisioner.status().namespaces.length > 0);
     await running.stop();
     assert.equal(await versions(), before);
     assert.deepEqual(running.log.about("provision.updated"), []);

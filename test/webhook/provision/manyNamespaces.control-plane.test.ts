@@ -76,7 +76,7 @@ describe(`the provisioner with ${count} labelled namespaces`, { skip: control.sk
     assert.deepEqual(running.provisioner.status().failed, []);
   });
 
-  it("is not held up by namespaces that forbid the copy, and tells of each once", async () => {
+  it("is not held up by namespaces that forbid the copy, and reports each once", async () => {
     const [first, second] = [`${control.prefix}-n0`, `${control.prefix}-n1`];
     const quota = {
       apiVersion: "v1",
@@ -107,8 +107,8 @@ describe(`the provisioner with ${count} labelled namespaces`, { skip: control.sk
     await eventually("the other has its copy", patience, async () =>
       (await copies()).some(({ metadata }) => metadata.namespace === second),
     );
-    const told = running.log.about("provision.failed").filter(({ object }) => object === title);
-    assert.equal(told.length, 1);
-    assert.match(told[0]?.message ?? "", /exceeded quota|forbidden/);
+    const reported = running.log.about("provision.failed").filter(({ object }) => object === title);
+    assert.equal(reported.length, 1);
+    assert.match(reported[0]?.message ?? "", /exceeded quota|forbidden/);
   });
 });

@@ -45,7 +45,7 @@ function see(observed: Partial<ProvisionObservation>): ProvisionObservation {
 /** Reconciles until nothing is left to do. The memory sees each state. */
 function settle(initial: ProvisionObservation, memory: ListMemory): ProvisionObservation {
   let state = initial;
-  for (let look = 0; look < 6; look += 1) {
+  for (let round = 0; round < 6; round += 1) {
     memory.see(state.original);
     state = {
       ...state,
@@ -126,27 +126,27 @@ describe("list and Lease that nobody can write", () => {
   });
 
   it("name what was wrong", () => {
-    const told = (observed: Partial<ProvisionObservation>): string =>
+    const reported = (observed: Partial<ProvisionObservation>): string =>
       plan(see(observed))
         .map(({ verb, object, why = "" }) => `${verb} ${object.kind}: ${why}`)
         .join("; ");
     assert.match(
-      told({ original: list("1.1", "2147483647"), lease: lease(1) }),
+      reported({ original: list("1.1", "2147483647"), lease: lease(1) }),
       /^update ConfigMap: its epoch 2147483647 was too high/,
     );
     assert.match(
-      told({ original: list("9.1"), lease: lease(1) }),
+      reported({ original: list("9.1"), lease: lease(1) }),
       /^update Lease: its epoch 1 was behind the list's 9,/,
     );
     assert.match(
-      told({ original: list("9.1"), lease: lease(2_000_000_000) }),
+      reported({ original: list("9.1"), lease: lease(2_000_000_000) }),
       /^update Lease: its epoch 2000000000 was too high/,
     );
     assert.match(
-      told({ original: { ...list("9.1"), immutable: true }, lease: lease(9) }),
+      reported({ original: { ...list("9.1"), immutable: true }, lease: lease(9) }),
       /^delete ConfigMap: it was immutable/,
     );
-    assert.equal(told({ original: list("9.1"), lease: lease(9) }), "");
+    assert.equal(reported({ original: list("9.1"), lease: lease(9) }), "");
   });
 
   it("lose a finalizer that keeps an immutable list from going, and nothing else does", () => {

@@ -116,7 +116,7 @@ describe("a mounted certificate", () => {
   after(() => replica.stop());
 
   it("is waited for, with a line that says what to look at", async () => {
-    await eventually("it is told", patience, () =>
+    await eventually("it is reported", patience, () =>
       replica.log.about("tls.failed").some(({ message }) => /that the Secret exists/.test(message)),
     );
     assert.equal(replica.certificates.ready(), false);
@@ -139,7 +139,7 @@ describe("a mounted certificate", () => {
   it("that can't be used leaves the last one as it is", async () => {
     const [good, other] = [await issue(), await issue()];
     await replica.mount({ certificate: good.certificate, privateKey: other.privateKey });
-    await eventually("it is told", patience, () =>
+    await eventually("it is reported", patience, () =>
       replica.log.about("tls.failed").some(({ message }) => /does not match/.test(message)),
     );
     assert.equal(replica.served.length, 2);

@@ -3,7 +3,7 @@ import { addAmounts, type Amounts, readAmounts } from "./Amounts.ts";
 import type { LimitRange } from "./LimitRange.ts";
 
 /** The first minor version of Kubernetes with pod-level resources by default (KEP-2837). */
-const first = 34;
+const firstWithPodResources = 34;
 
 function counts(resource: string): boolean {
   return resource === "cpu" || resource === "memory" || resource.startsWith("hugepages-");
@@ -15,7 +15,10 @@ function counts(resource: string): boolean {
  */
 export function hasPodResources(pod: Pod, minor: number): boolean {
   const { requests, limits } = pod.spec.resources ?? {};
-  return minor >= first && [...Object.keys(requests ?? {}), ...Object.keys(limits ?? {})].some(counts);
+  return (
+    minor >= firstWithPodResources &&
+    [...Object.keys(requests ?? {}), ...Object.keys(limits ?? {})].some(counts)
+  );
 }
 
 export interface ResourceDemand {
@@ -29,7 +32,7 @@ export interface ContainerDemand extends ResourceDemand {
   readonly role: "init" | "sidecar" | "container";
 }
 
-/** A pod's resources as the API server stores them, with all defaults; only those that a rule may ask for. */
+/** A pod's resources as the API server stores them, with all defaults; only those that a rule may check. */
 export interface PodDemand {
   /** In starting order. */
   readonly containers: readonly ContainerDemand[];
@@ -42,7 +45,7 @@ export interface PodDemand {
 const fillsPodLimits = 37;
 
 /**
- * The resources of which the QoS class, quotas, LimitRanges and `spec.resources` may ask for an amount. A pod's
+ * The resources that the QoS class, quotas, LimitRanges and `spec.resources` may check. A pod's
  * containers may have 200,000 others.
  */
 function ruledResources({ spec }: Pod, ranges: readonly LimitRange[]): ReadonlySet<string> {
@@ -192,12 +195,12 @@ function classOf({ requests, limits }: ResourceDemand, resource: string): QosCla
  * containers included, decide; pod-level resources, if set, decide alone.
  */
 export function qosOfDemand({ containers, own }: PodDemand): QosClass {
-  let quality: QosClass | undefined;
+  let qosClass: QosClass | undefined;
   for (const one of own ? [own] : containers)
     for (const resource of counted) {
       const found = classOf(one, resource);
-      quality ??= found;
-      if (found !== quality) return "Burstable";
+      qosClass ??= found;
+      if (found !== qosClass) return "Burstable";
     }
-  return quality ?? "BestEffort";
+  return qosClass ?? "BestEffort";
 }

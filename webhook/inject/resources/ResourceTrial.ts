@@ -31,7 +31,7 @@ export class ResourceTrial {
   readonly #subject: QuotaSubject;
   readonly base: PodDemand;
   /** The pod's class without the agent. */
-  readonly quality: QosClass;
+  readonly qosClass: QosClass;
   /** Nothing limits the pod as a whole, so the first candidate fits. */
   readonly free: boolean;
   #before: ReadonlySet<string> | undefined;
@@ -46,7 +46,7 @@ export class ResourceTrial {
       priorityClass: pod.spec.priorityClassName ?? "",
     };
     this.base = podDemand(pod, limits.ranges, server.minor);
-    this.quality = qosOfDemand(this.base);
+    this.qosClass = qosOfDemand(this.base);
     this.free = limits.ranges.length === 0 && limits.quotas.length === 0 && !this.base.own;
   }
 
@@ -56,7 +56,7 @@ export class ResourceTrial {
     const container = { name: names.container, role: this.#role, ...agent };
     const demand = withAgent(this.base, container, this.#pod, this.#limits.ranges, this.#minor);
     for (const obstacle of this.#obstacles(demand))
-      // An obstacle that the pod has without the agent is not the agent's, and may be gone when the pod is created.
+      // Ignores obstacles that the pod also has without the agent: they may be gone when the pod is created.
       if (!this.#before.has(keyOf(obstacle))) return obstacle;
     return this.#change(demand);
   }
@@ -66,12 +66,12 @@ export class ResourceTrial {
   }
 
   #change(demand: PodDemand): Obstacle | undefined {
-    const quality = qosOfDemand(demand);
-    if (quality !== this.quality)
+    const qosClass = qosOfDemand(demand);
+    if (qosClass !== this.qosClass)
       return {
         reason: "pod-resources",
         object: "",
-        detail: `the pod's QoS class would be ${quality}, not ${this.quality}`,
+        detail: `the pod's QoS class would be ${qosClass}, not ${this.qosClass}`,
       };
     const lost = Object.keys(this.base.own?.limits ?? {}).find(
       (name) => demand.own?.limits[name] === undefined,

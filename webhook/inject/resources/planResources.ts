@@ -62,7 +62,7 @@ function candidatesOf(
     resource,
     wanted,
     base,
-    quality: trial.quality,
+    qosClass: trial.qosClass,
     bounds: containerBounds(limits.ranges, resource),
     headroom: {
       requests: trial.free ? Infinity : headroomOf(base, limits, "requests", resource),
@@ -72,11 +72,11 @@ function candidatesOf(
 }
 
 /**
- * What the agent could have beyond CPU and memory, best first. It replaces LimitRanger's defaults with the storage that
- * the agent needs, and no devices. If all other containers limit their storage, a cluster's policy may require that: the
- * agent does so too, unless a quota has no room. It never has the only such limit: the kubelet takes the containers'
- * sum for the whole pod's, and would evict the validator for Core's own data (podEphemeralStorageLimitEviction in
- * pkg/kubelet/eviction).
+ * Candidates for the agent's resources other than CPU and memory, best first. It replaces LimitRanger's defaults with
+ * the storage that the agent needs, and no devices. If all other containers limit their storage, a cluster's policy may
+ * require that: the agent does so too, unless a quota has no room. It never has the only such limit: the kubelet takes
+ * the containers' sum for the whole pod's, and would evict the validator for Core's own data
+ * (podEphemeralStorageLimitEviction in pkg/kubelet/eviction).
  */
 function otherResources(
   { ranges }: NamespaceLimits,
@@ -136,7 +136,7 @@ export function planResources(
 ): ResourcePlan {
   const limits = context.limits ?? noLimits;
   const trial = new ResourceTrial(pod, context, mode === "native" ? "sidecar" : "container");
-  const wanted = combineResources(given, context.settings.resources, trial.quality);
+  const wanted = combineResources(given, context.settings.resources, trial.qosClass);
   const wordings = new Map<string, string>();
   const amount = (name: string, text: string): number => {
     const read = readAmount(name, text);

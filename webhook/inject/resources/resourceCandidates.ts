@@ -25,7 +25,7 @@ function smaller(a: string, b: string): string {
 export function combineResources(
   given: AgentOptions["resources"],
   settings: InjectionSettings["resources"],
-  quality: QosClass,
+  qosClass: QosClass,
 ): Readonly<Record<"cpu" | "memory", WantedResource>> {
   const memoryLimit = given.memoryLimit ?? larger(settings.memoryLimit, given.memoryRequest ?? "0");
   const cpuRequest = given.cpuRequest ?? settings.cpuRequest;
@@ -33,7 +33,7 @@ export function combineResources(
   return {
     cpu: {
       request: cpuRequest,
-      limit: quality === "Guaranteed" ? (given.cpuRequest ?? cpuLimit) : cpuLimit,
+      limit: qosClass === "Guaranteed" ? (given.cpuRequest ?? cpuLimit) : cpuLimit,
     },
     memory: {
       request: given.memoryRequest ?? smaller(settings.memoryRequest, memoryLimit),
@@ -42,7 +42,7 @@ export function combineResources(
   };
 }
 
-/** A request and limit that the agent could have of one resource; either may be unset. */
+/** A possible request and limit of the agent for one resource; either may be unset. */
 export interface ResourceCandidate {
   readonly request?: number;
   readonly limit?: number;
@@ -58,7 +58,7 @@ interface ResourceQuestion {
   readonly headroom: { readonly requests: number; readonly limits: number };
   /** The pod without the agent, and its QoS class. */
   readonly base: PodDemand;
-  readonly quality: QosClass;
+  readonly qosClass: QosClass;
 }
 
 /** LimitRanges' rules for one resource of each container. */
@@ -132,11 +132,11 @@ function* shared(question: ResourceQuestion): Generator<ResourceCandidate> {
 }
 
 /**
- * What the agent could have of a resource, best first; planResources tries them. Only in a pod with pod-level resources
- * may it be less than the request in settings and annotations.
+ * The agent's candidates for a resource, best first; planResources tries them. A candidate is below the configured
+ * request only in a pod with pod-level resources.
  */
 export function resourceCandidates(question: ResourceQuestion): Iterable<ResourceCandidate> {
   if (question.base.own) return shared(question);
-  if (question.quality === "BestEffort") return [{}];
-  return question.quality === "Guaranteed" ? guaranteed(question) : burstable(question);
+  if (question.qosClass === "BestEffort") return [{}];
+  return question.qosClass === "Guaranteed" ? guaranteed(question) : burstable(question);
 }

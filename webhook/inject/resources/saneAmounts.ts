@@ -4,7 +4,7 @@ import { parseQuantity } from "./Amounts.ts";
 export interface SaneAmounts {
   readonly least: string;
   readonly most: string;
-  /** Units that the writer of another amount may have meant, the likeliest first. */
+  /** Units that the author of an implausible amount may have meant, the likeliest first. */
   readonly units: readonly string[];
 }
 

@@ -6,7 +6,7 @@ export interface LinkFault {
   readonly detail: string;
 }
 
-/** Characters of a cause. It may quote another cluster, and goes into the log, Events and `status`. */
+/** The maximum length of a cause. It may quote another cluster, and goes into the log, Events and `status`. */
 const longestCause = 400;
 
 export function faultOf(problem: LinkProblem, cause = ""): LinkFault {

@@ -2,7 +2,7 @@ import { addressFault } from "../../../lib/contract/ipv4.ts";
 import { comparePeers, type Peer } from "../../../lib/contract/Peer.ts";
 import { networkLabel } from "../plan/planMirrors.ts";
 
-/** Validators of one linked cluster: more than any has, and what its slices may hold without a burden for this one. */
+/** The most validators to mirror from one cluster: more than any real cluster has, and few enough for small slices. */
 export const mostMirrored = 500;
 
 export interface MirrorChoice {
@@ -32,13 +32,13 @@ function qualifies(peer: Peer, mirrorsAll: boolean): boolean {
  * an address that can be reached from outside, or all of them. Each address counts once for a network.
  *
  * If there are too many, namespaces take turns, and so do the networks of a namespace. As in the list itself, the
- * largest are cut first, and one within its equal share loses nothing.
+ * largest namespaces are cut first, and a namespace within its equal share loses nothing.
  */
 export function chooseMirrored(peers: readonly Peer[], mirrorsAll: boolean): MirrorChoice {
   const qualified = peers.filter((peer) => qualifies(peer, mirrorsAll)).sort(comparePeers);
   const namespaces = [...Map.groupBy(qualified, ({ namespace }) => namespace).values()];
   const ordered = inTurns(namespaces.map((own) => inTurns(Map.groupBy(own, networkLabel).values())));
-  // Only now: a crowded namespace that repeats another's address must not move it to the end of the order.
+  // Removes duplicates after ordering: otherwise a crowded namespace could repeat another's address to push it out.
   const addresses = Map.groupBy(ordered, (peer) => `${peer.peerString} ${networkLabel(peer)}`);
   const distinct = [...addresses.values()].flatMap((same) => same.slice(0, 1));
   return {

@@ -5,10 +5,10 @@ import type { KubeConnection } from "../../../lib/kube/KubeConnection.ts";
 import type { Secret } from "../../../lib/kube/KubeObject.ts";
 import { type LinkFault, faultOf } from "./LinkFault.ts";
 
-/** The way to another cluster's list, as `kubectl stellar-peers link` prints it. */
+/** How to reach another cluster's list, as `kubectl stellar-peers link` prints it. */
 export interface Link {
   readonly connection: KubeConnection;
-  /** The ConfigMap there. */
+  /** The list's ConfigMap in that cluster. */
   readonly list: { readonly namespace: string; readonly name: string };
   /** Mirror all validators, because their pods' addresses can be reached. Otherwise only those marked `external`. */
   readonly mirrorsAll: boolean;
@@ -23,8 +23,8 @@ function findEntry(list: unknown, name: unknown, field: string): Fields {
 }
 
 /**
- * All that a link may state of its server and user. Anything else would name a program, a file or a proxy of the
- * webhook's pod, or weaken TLS.
+ * The only fields that a link's kubeconfig may have for its server and user. Anything else would name a program, a file
+ * or a proxy of the webhook's pod, or weaken TLS.
  */
 const allowed = new Set(["server", "certificate-authority-data", "tls-server-name", "token"]);
 

@@ -7,7 +7,7 @@ import { type LinkFault, faultOf } from "./LinkFault.ts";
 
 /** The list of a linked cluster. */
 export interface LinkedList {
-  /** Of the ConfigMap, which tells clusters apart. */
+  /** The ConfigMap's uid, which identifies the cluster. */
   readonly uid: string;
   readonly peers: readonly Peer[];
 }
@@ -15,7 +15,7 @@ export interface LinkedList {
 /** Kubernetes uses UUIDs of 36 characters. The uid is logged. */
 const longestUid = 128;
 
-/** Another cluster's API server may send anything: only texts count. */
+/** Keeps only strings, because another cluster's API server may send anything. */
 function textsOf(data: unknown): Readonly<Record<string, string>> {
   const texts = Object.entries(readRecord(data) ?? {}).filter(([, value]) => typeof value === "string");
   return Object.fromEntries(texts) as Record<string, string>;
@@ -31,7 +31,7 @@ export function readLinkedList(found: ConfigMap | undefined): LinkedList | LinkF
   if (!parsed.ok) return faultOf("bad-list", parsed.detail);
   if (!hashMatches(stored)) return faultOf("bad-list", "it was edited");
   const { peers, revision } = parsed.document;
-  // The provisioner there has just created it, and will have it filled by an agent.
+  // That cluster's provisioner has just created the list, and no agent has filled it yet.
   if (revision.epoch + revision.sequence === 0) return faultOf("no-list");
   return { uid, peers };
 }

@@ -5,7 +5,7 @@ import type { Clock } from "../../../lib/runtime/Clock.ts";
 import { type NameSources, resolveHost } from "../../../lib/runtime/resolveHost.ts";
 import { withDeadline } from "../../../lib/runtime/withDeadline.ts";
 
-/** Milliseconds. Half of a request's deadline is left to connect if only one address family gets an answer. */
+/** Milliseconds. If only one address family gets an answer, this leaves half of a request's deadline to connect. */
 const deadline = 5_000;
 
 async function resolveBoth(

@@ -105,8 +105,8 @@ export class ProvisionView {
   }
 
   /**
-   * The first step of a reconcile. It also records which service accounts are in use, and starts or stops the watches of
-   * NetworkPolicies as namespaces change.
+   * The first step of a reconcile. It also records which service accounts are in use, and starts or stops the watches
+   * of NetworkPolicies as namespaces change.
    *
    * Returns undefined until every watch has synced: an incomplete view would lead to deletions. Does not wait for pods
    * without an agent, so that a tenant with many large ones delays only the survey.
@@ -148,7 +148,9 @@ export class ProvisionView {
     };
   }
 
-  /** Undefined until every watch has synced, and while one fails: an eviction relies on the readiness of the other pods. */
+  /**
+   * Undefined until every watch has synced, and while one fails: an eviction relies on the readiness of the other pods.
+   */
   observePods(): PodObservation | undefined {
     const needed = [this.#namespaces, this.#pods, this.#validatorsWithoutAgent, this.#podsRequestingAgent];
     if (!needed.every((reflector) => reflector.synced() && reflector.failure() === undefined))

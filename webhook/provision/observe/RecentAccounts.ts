@@ -1,6 +1,6 @@
 import type { ServiceAccount } from "../plan/ProvisionObservation.ts";
 
-/** Milliseconds; longer than a StatefulSet takes to recreate a pod. */
+/** Milliseconds that an account outlives its last pod: longer than a StatefulSet takes to recreate the pod. */
 const linger = 60_000;
 
 /**

@@ -29,7 +29,7 @@ export function objectId({ kind, metadata }: KubeObject): string {
   return namespace === undefined ? `${kind} ${name}` : `${kind} ${namespace}/${name}`;
 }
 
-/** Creates the object, or updates the one that is there if its content differs. */
+/** Creates the object, or updates the existing one if its content differs. */
 export function planObject<T extends KubeObject>(
   present: T | undefined,
   wanted: T,
@@ -42,7 +42,7 @@ export function planObject<T extends KubeObject>(
   return [{ verb: "update", object: { ...wanted, metadata } }];
 }
 
-/** Removes the finalizers of a terminating object, so that the next look can recreate it. */
+/** Removes the finalizers of a terminating object, so that the next reconcile can recreate it. */
 export function planRelease(object: ConfigMap): readonly ProvisionAction[] {
   const { metadata } = object;
   if (metadata.deletionTimestamp === undefined || (metadata.finalizers ?? []).length === 0) return [];

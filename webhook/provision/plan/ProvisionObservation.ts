@@ -29,7 +29,7 @@ export function readServiceAccount(pod: ClusterPod): readonly ServiceAccount[] {
   return [{ namespace: metadata.namespace, name: spec?.serviceAccountName ?? "default" }];
 }
 
-/** What is to be mirrored of a linked cluster. */
+/** The validators to mirror from a linked cluster. */
 export interface LinkObservation {
   readonly cluster: string;
   /** Undefined while its list is unknown. */
@@ -38,7 +38,7 @@ export interface LinkObservation {
 
 export interface LinksObservation {
   readonly clusters: readonly LinkObservation[];
-  /** What is mirrored of them, in the peers' namespace. */
+  /** The existing mirrors, in the peers' namespace. */
   readonly slices: readonly EndpointSlice[];
   /** The Services of these slices. */
   readonly services: readonly KubeObject[];
@@ -49,7 +49,7 @@ export interface ProvisionSettings {
   readonly peersNamespace: string;
   readonly peersConfigMap: string;
   readonly peersLease: string;
-  /** What agents select EndpointSlices by, without StellarNodes. */
+  /** The agents' label selector for EndpointSlices without StellarNodes. */
   readonly discoverySelector: string;
   /** Core's HTTP_PORT and PEER_PORT in pods that state none. */
   readonly coreHttpPort: number;
@@ -70,8 +70,9 @@ export interface ProvisionSettings {
 export interface ProvisionObservation {
   /** Enabled and not terminating. */
   readonly namespaces: readonly string[];
-  /** Of injected pods in all namespaces. */
+  /** The service accounts of injected pods in all namespaces. */
   readonly accounts: readonly ServiceAccount[];
+  /** The list in the peers' namespace, as opposed to its copies. */
   readonly original: ConfigMap | undefined;
   /** Milliseconds since the original was last known to be current. */
   readonly originalAge: number;
@@ -82,9 +83,9 @@ export interface ProvisionObservation {
   readonly lease: Lease | undefined;
   /** Pods with an agent, in all namespaces. */
   readonly injected: readonly ClusterPod[];
-  /** Validators' pods without one, as far as they are known. */
+  /** Validator pods without an agent; incomplete until their watch has synced. */
   readonly bare: readonly ClusterPod[];
-  /** With `apiPorts`: those of enabled namespaces, and the provisioner's own. Otherwise none. */
+  /** The policies of enabled namespaces, and the provisioner's own. Empty without `apiPorts`. */
   readonly networkPolicies: readonly NetworkPolicy[];
   /** The provisioner's own; see planServices. */
   readonly services: readonly Service[];

@@ -1,7 +1,7 @@
 import { labels, names } from "../../../lib/contract/names.ts";
 import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
 
-/** The labels on objects of the provisioner for this peers' namespace. */
+/** The labels that mark an object as created by this installation's provisioner. */
 export function ownLabels(peersNamespace: string): Readonly<Record<string, string>> {
   return { [labels.managedBy]: names.manager, [labels.provisionedFor]: peersNamespace };
 }

@@ -122,7 +122,7 @@ function isShared({ metadata: { name, namespace } }: RoleBinding, settings: Prov
 
 /**
  * Checks the name, too: two installations for one peers' namespace have the same labels, and a namespace's admins may
- * create RoleBindings with any labels. Theirs can have one name that counts.
+ * create RoleBindings with any labels. In their namespace, only one name counts.
  */
 function bindsAgentRole(
   { metadata: { name = "", namespace } }: RoleBinding,
@@ -136,8 +136,8 @@ function bindsAgentRole(
 
 /**
  * Binds the agents' roles to the service accounts of injected pods in enabled namespaces, with separate bindings for
- * each namespace. A binding's role can't change: a wrong one is deleted, and the next look recreates it. An earlier
- * version's binding for all namespaces stays until theirs exist.
+ * each namespace. A binding's role can't change: a wrong one is deleted, and the next reconcile recreates it. An
+ * earlier version's binding for all namespaces stays until theirs exist.
  */
 export function planBindings(
   observed: ProvisionObservation,

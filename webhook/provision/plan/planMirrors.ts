@@ -26,8 +26,8 @@ function meaningOf(value: string): string {
 }
 
 /**
- * Labels that match a selector's terms `KEY=VALUE`, `KEY` and `KEY in (VALUE, …)`. The others ask for the lack of one.
- * What a validator's own labels say stays true: of these, the selector only chooses the spelling.
+ * Labels that match a selector's terms `KEY=VALUE`, `KEY` and `KEY in (VALUE, …)`. Other terms need no label. The
+ * labels in `own` keep their meaning: the selector only chooses their spelling.
  */
 function labelsFor(
   selector: string,
@@ -71,7 +71,7 @@ function slicesOf(
           [labels.cluster]: cluster,
           "endpointslice.kubernetes.io/managed-by": names.manager,
         },
-        // The slices go with the Service, also if the provisioner has lost its right to delete them.
+        // Deleting the Service deletes its slices, even if the provisioner has lost its right to delete them.
         ...(uid !== undefined && {
           ownerReferences: [{ apiVersion: "v1", kind: "Service", name: service, uid }],
         }),

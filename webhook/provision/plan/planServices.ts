@@ -17,7 +17,7 @@ import { choosePort, planPortLabels, type PodPort } from "./servicePorts.ts";
 
 type Selector = Readonly<Record<string, string>>;
 
-/** Always that of the first Service. */
+/** The selector of the first Service, `stellar-validators`. */
 const usualSelector: Selector = { [labels.nodeType]: "Validator" };
 
 /**
@@ -164,7 +164,7 @@ function contentOf({ metadata, spec }: Service): string {
  * Agents read no pods, so headless Services show them every validator pod of an enabled namespace, until it is no
  * longer enabled. A Service selects only by equality. `stellar-validators` covers the label as it is usually spelled,
  * and each other spelling gets a Service of its own. So does each value of `stellar-network`: that Service has no port
- * and only tells which pods state the network.
+ * and only shows which pods state the network.
  */
 export function planServices(
   { namespaces, bare, injected, services }: ProvisionObservation,

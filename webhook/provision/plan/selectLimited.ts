@@ -16,8 +16,8 @@ function instanceOf({ metadata }: ClusterPod): string | undefined {
 const maximumNamed = 500;
 
 /**
- * Instances that our policy selects and these selectors may still limit, as far as the label tells. Undefined stands
- * for pods without an instance.
+ * Instances that our policy selects and these selectors may still limit, judging by the label. Undefined represents
+ * pods without an instance.
  */
 function namedInstances(
   present: LabelSelector | undefined,
@@ -67,8 +67,8 @@ export function findLimiting(
 /**
  * Selects injected pods that these policies limit, and no others: by instance, so that it selects no unlimited pod that
  * comes later. Selects all if a policy limits all, now and later, or if all are limited and some have no instance.
- * Undefined if nothing tells them apart. Keeps what is selected at `present`, so that a pod has its place when it
- * restarts.
+ * Undefined if no label distinguishes them. Keeps the instances that `present` selects, so that a restarting pod stays
+ * selected.
  */
 export function selectLimited(
   pods: readonly ClusterPod[],

@@ -11,7 +11,7 @@ type Labels = Readonly<Record<string, string>>;
 /** Each slice of the Service repeats its labels. */
 const mostLabels = 400;
 
-/** Labels of pods that are gone stay up to this number in all, because a pod may be moving. */
+/** Labels of deleted pods stay while the total is below this, because a pod may only be moving. */
 const mostRemembered = 50;
 
 /** The Service's port: the present one while a pod has it, otherwise the most common one. Undefined without either. */
@@ -23,8 +23,8 @@ export function choosePort(pods: readonly PodPort[], present: number | undefined
 }
 
 /**
- * The labels that tell agents the ports of the pods that differ from the Service's. One label covers a whole workload
- * if its pods agree, and so also a replacement that starts while the provisioner is down.
+ * The labels that give agents the port of each pod whose port differs from the Service's. One label covers a whole
+ * workload if its pods agree, and so also a replacement that starts while the provisioner is down.
  */
 export function planPortLabels(pods: readonly PodPort[], servicePort: number, present: Labels): Labels {
   const workloads = Map.groupBy(pods, ({ name }) => workloadPortLabel(name));

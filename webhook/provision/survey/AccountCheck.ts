@@ -20,9 +20,10 @@ interface AccountCheckOptions {
   readonly observe: () => PodObservation | undefined;
 }
 
-/** Milliseconds between two rounds, and between two requests. */
+/** Milliseconds between two rounds. */
 const period = 10_000;
 
+/** Milliseconds between two requests. */
 const spacing = 100;
 
 const advice =

@@ -6,7 +6,7 @@ import { hasEnded } from "../../inject/Pod.ts";
 import { isTerminating } from "./podHealth.ts";
 import type { PodObservation, PodSurvey } from "./surveyPods.ts";
 
-/** An evicted pod, as the next leader must know it. */
+/** What the next leader must know about an evicted pod. */
 export interface Eviction {
   readonly namespace: string;
   readonly name: string;
@@ -17,7 +17,7 @@ export interface Eviction {
   readonly siblings: readonly string[];
 }
 
-/** On the provisioner's Lease, which renewals leave as it is otherwise: the last evicted pod, until it is back. */
+/** Records the last evicted pod on the provisioner's Lease, until the pod is back. Renewals keep the annotation. */
 export const evictedAnnotation = `${prefix}evicted`;
 
 function parse(text: string): unknown {
@@ -60,7 +60,7 @@ export function controllerOf({ metadata }: ClusterPod): string | undefined {
   return owner && `${metadata.namespace ?? ""}/${owner.kind}/${owner.name.replace(end, "")}`;
 }
 
-/** What the next leader must know of this pod once it is evicted. */
+/** The record of this pod's eviction. */
 export function describeEviction(pod: ClusterPod, { bare, injected }: PodObservation): Eviction {
   const { namespace = "", name = "", uid = "" } = pod.metadata;
   const controller = controllerOf(pod) ?? "";
@@ -81,8 +81,8 @@ export function replacementsOf(
 }
 
 /**
- * Forgets the last evicted pod once it is back with an agent, or without one as it should be, or its namespace is no
- * longer enabled. Also if the pod itself is still there: the server refused, or the leader ended before it asked.
+ * Forgets the last evicted pod once its replacement has an agent or needs none, or its namespace is no longer enabled.
+ * Also forgets it if the pod still runs: the server refused the eviction, or the leader ended before it asked.
  */
 export function forgetReplaced(
   evicted: Eviction | undefined,

@@ -34,7 +34,7 @@ const period = 60_000;
 export class ListCheck {
   readonly #options: ListCheckOptions;
   /** The uids of the pods that the last check found missing. */
-  #suspects: ReadonlySet<string | undefined> = new Set();
+  #missingBefore: ReadonlySet<string | undefined> = new Set();
   readonly #reported = new ChangeFilter();
 
   constructor(options: ListCheckOptions) {
@@ -62,8 +62,8 @@ export class ListCheck {
       ({ metadata, status }) => namespaces.has(metadata.namespace ?? "") && status?.phase === "Running",
     );
     const missing = unlistedPods(running, parsed.ok ? parsed.document.peers : []);
-    const lasting = missing.filter(({ metadata }) => this.#suspects.has(metadata.uid));
-    this.#suspects = new Set(missing.map(({ metadata }) => metadata.uid));
+    const lasting = missing.filter(({ metadata }) => this.#missingBefore.has(metadata.uid));
+    this.#missingBefore = new Set(missing.map(({ metadata }) => metadata.uid));
     metrics.unlisted(countByNamespace(lasting));
     this.#report(lasting);
   }

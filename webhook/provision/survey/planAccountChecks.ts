@@ -11,13 +11,14 @@ export interface AccountCheckRecord {
   readonly found: boolean;
 }
 
-/** Milliseconds between two checks of an existing account, and of a missing one. */
+/** Milliseconds between two checks of an existing account. */
 const presentPeriod = 600_000;
 
+/** Milliseconds between two checks of a missing account. */
 const missingPeriod = 60_000;
 
-/** Accounts of one namespace in a round: thousands in one must not delay the others. */
-const share = 50;
+/** The most accounts of one namespace in a round, so that a namespace with thousands can't delay the others. */
+const perNamespace = 50;
 
 /**
  * Chooses the service accounts to check now, the longest overdue first. Missing accounts are due more often, because
@@ -32,7 +33,7 @@ export function planAccountChecks(
     const record = records.get(accountKey(account));
     return record ? record.at + (record.found ? presentPeriod : missingPeriod) : 0;
   };
-  const awaited = accounts.filter((account) => due(account) <= now).toSorted((a, b) => due(a) - due(b));
-  const byNamespace = Map.groupBy(awaited, ({ namespace }) => namespace);
-  return [...byNamespace.values()].flatMap((some) => some.slice(0, share));
+  const overdue = accounts.filter((account) => due(account) <= now).toSorted((a, b) => due(a) - due(b));
+  const byNamespace = Map.groupBy(overdue, ({ namespace }) => namespace);
+  return [...byNamespace.values()].flatMap((some) => some.slice(0, perNamespace));
 }

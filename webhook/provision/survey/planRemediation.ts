@@ -29,8 +29,11 @@ function failureOf(evicted: Eviction, bare: readonly ClusterPod[]): string {
     : `nothing has replaced the evicted pod ${nameOf({ metadata: evicted })}; if that is meant, remove the annotation ${evictedAnnotation} from the provisioner's Lease`;
 }
 
-/** Why the candidate must stay while one of these pods, which may be of its network or itself, is as it is. */
-function findObjection(candidate: ClusterPod, pods: readonly ClusterPod[]): string | undefined {
+/**
+ * Why the candidate must not be evicted now: a pod that may be on its network has no readiness probe, or another such
+ * pod is not ready.
+ */
+function findBlocker(candidate: ClusterPod, pods: readonly ClusterPod[]): string | undefined {
   for (const pod of pods) {
     if (!mayShareNetwork(candidate, pod) || (hasCompleted(pod) && !isTerminating(pod))) continue;
     if (!hasReadinessProbe(pod))
@@ -42,9 +45,9 @@ function findObjection(candidate: ClusterPod, pods: readonly ClusterPod[]): stri
 }
 
 /**
- * Chooses the next pod without an agent to evict: only while all other validators that may be of its network are
- * ready, as readiness probes tell, and only after the last evicted pod came back with an agent (forgetReplaced). Pods
- * that the server refused to evict (`refused`: their uids, the latest last) are tried after all others.
+ * Chooses the next pod without an agent to evict: only while all other validators that may be on its network pass their
+ * readiness probes, and only after the last evicted pod came back with an agent (forgetReplaced). Pods that the server
+ * refused to evict (`refused`: their uids, the latest last) are tried after all others.
  */
 export function planRemediation(
   { missing }: PodSurvey,
@@ -61,9 +64,9 @@ export function planRemediation(
   const voters = [...injected, ...bare].filter(mayVote);
   let reason = "";
   for (const pod of candidates) {
-    const objection = findObjection(pod, voters);
-    if (objection === undefined) return { action: "evict", pod };
-    reason = objection;
+    const blocker = findBlocker(pod, voters);
+    if (blocker === undefined) return { action: "evict", pod };
+    reason = blocker;
   }
   return { action: "wait", reason };
 }

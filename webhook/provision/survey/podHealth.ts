@@ -25,8 +25,8 @@ export function hasReadinessProbe({ spec }: ClusterPod): boolean {
 }
 
 /**
- * Pods without the operator's label may belong to any network. The label tells only public networks apart: for private
- * ones the operator hashes different fields, depending on its version and on how the passphrase is given.
+ * Pods without the operator's label may belong to any network. The label distinguishes only public networks: for
+ * private ones the operator hashes different fields, depending on its version and on how the passphrase is given.
  */
 export function mayShareNetwork(one: ClusterPod, other: ClusterPod): boolean {
   const [first, second] = [one, other].map(({ metadata }) => {
@@ -36,7 +36,7 @@ export function mayShareNetwork(one: ClusterPod, other: ClusterPod): boolean {
   return first === undefined || second === undefined || first === second;
 }
 
-/** Other pods of the operator, such as Horizon's, have no say in whether a quorum stands. */
+/** False for the operator's other pods, such as Horizon's, which are in no quorum. */
 export function mayVote(pod: ClusterPod): boolean {
   return pod.metadata.labels?.[labels.nodeType] === undefined || isValidator(pod) || wantsAgent(pod);
 }

@@ -5,7 +5,7 @@ import type { ClusterPod } from "../../../lib/kube/KubeObject.ts";
 import { hasEnded, isValidator } from "../../inject/Pod.ts";
 
 /**
- * The keys under which an entry stands for a pod. A StellarNode's entry stands for both pods of a blue/green upgrade.
+ * The keys of the pods that an entry covers. A StellarNode's entry covers both pods of a blue/green upgrade.
  * An entry from a slice that names no pod is known by its name or its address.
  */
 function keysOf({ cluster, ip, name, namespace, pod }: Peer): readonly string[] {
@@ -19,7 +19,7 @@ export function isOperatorsHelper({ metadata }: ClusterPod): boolean {
   return metadata.labels?.[labels.managedBy] === "stellar-operator" && isHelperName(metadata.name ?? "");
 }
 
-/** Tells whether the list has an entry for a pod. */
+/** Returns a function that checks whether the list has an entry for a pod. */
 export function isListedBy(peers: readonly Peer[]): (pod: ClusterPod) => boolean {
   const listed = new Set(peers.flatMap(keysOf));
   return ({ metadata: { namespace, name }, status }) =>

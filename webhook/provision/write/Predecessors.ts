@@ -16,7 +16,7 @@ export class Predecessors {
   }
 
   /** The namespace of the deleted installation that created the object; undefined if there is none. */
-  async whose(object: KubeObject, signal: AbortSignal): Promise<string | undefined> {
+  async findOwner(object: KubeObject, signal: AbortSignal): Promise<string | undefined> {
     const { [labels.managedBy]: manager, [labels.provisionedFor]: namespace } = object.metadata.labels ?? {};
     if (manager !== names.manager || namespace === undefined || namespace === "") return undefined;
     if (namespace === this.#peersNamespace) return undefined;

@@ -45,7 +45,7 @@ export class ProvisionWriter {
 
   async write(action: ProvisionAction, signal: AbortSignal): Promise<ProvisionOutcome> {
     const error = await refusalOf(this.#call(action, signal), signal);
-    return error ? this.#explain(action, error, signal) : { result: "done" };
+    return error ? this.#handleError(action, error, signal) : { result: "done" };
   }
 
   async #call({ verb, object }: ProvisionAction, signal: AbortSignal): Promise<void> {
@@ -59,7 +59,7 @@ export class ProvisionWriter {
     await this.#api.delete(referenceOf(object), { signal, ...(uid !== undefined && { uid }) });
   }
 
-  async #explain(
+  async #handleError(
     { verb, object }: ProvisionAction,
     error: ApiError,
     signal: AbortSignal,
@@ -68,15 +68,15 @@ export class ProvisionWriter {
     if (error.status === 409)
       return verb === "create" ? this.#resolveConflict(object, signal) : { result: "outdated" };
     // A policy may refuse an update with 422, too. It would also refuse the new object.
-    if (error.status === 422 && verb === "update" && (await this.#isFixed(object, signal)))
+    if (error.status === 422 && verb === "update" && (await this.#needsRecreation(object, signal)))
       return this.#recreate(object, signal);
     return { result: "failed", error };
   }
 
-  /** True if the stored object is known to be one that no update can turn into this one. */
-  async #isFixed(object: KubeObject, signal: AbortSignal): Promise<boolean> {
+  /** True if no update can turn the stored object into this one; false if that is unknown. */
+  async #needsRecreation(object: KubeObject, signal: AbortSignal): Promise<boolean> {
     try {
-      return isFixed(await this.#api.get(referenceOf(object), { signal }), object);
+      return needsRecreation(await this.#api.get(referenceOf(object), { signal }), object);
     } catch (error) {
       signal.throwIfAborted();
       if (error instanceof ApiError) return false;
@@ -84,7 +84,7 @@ export class ProvisionWriter {
     }
   }
 
-  /** For an object that no update can change as wanted. */
+  /** Deletes and creates an object that an update can't change. */
   async #recreate(object: KubeObject, signal: AbortSignal): Promise<ProvisionOutcome> {
     const deleted = await this.write({ verb: "delete", object }, signal);
     if (deleted.result === "failed") return deleted;
@@ -125,10 +125,11 @@ export class ProvisionWriter {
       if (isOwn(found, this.#peersNamespace) || isAdopted(object, this.#peersNamespace))
         return { result: "outdated" };
       if (isStripped(found)) return await this.#takeOver(object, found, signal);
-      // An agent wrote that one: an empty list would take its validators from agents without the API.
+      // An agent wrote that object. Replacing it with an empty list would leave agents without API access without
+      // peers.
       const isWritten = found.metadata.annotations?.[annotations.holder] !== undefined;
       if (isUnwritten(object) && isWritten) return { result: "outdated" };
-      const from = await this.#predecessors.whose(found, signal);
+      const from = await this.#predecessors.findOwner(found, signal);
       if (from === undefined) return { result: "foreign" };
       const outcome = await this.#takeOver(object, found, signal);
       return outcome.result === "done" ? { result: "done", from } : outcome;
@@ -140,7 +141,7 @@ export class ProvisionWriter {
   }
 }
 
-type Fixable = KubeObject &
+type ImmutableFields = KubeObject &
   Pick<ConfigMap, "immutable"> &
   Partial<Pick<RoleBinding, "roleRef"> & Pick<EndpointSlice, "addressType">>;
 
@@ -149,7 +150,7 @@ type Fixable = KubeObject &
  * role and a slice's address type can't change (Kubernetes, ValidateConfigMapUpdate, ValidateRoleBindingUpdate,
  * ValidateEndpointSliceUpdate).
  */
-function isFixed(stored: Fixable, wanted: Fixable): boolean {
+function needsRecreation(stored: ImmutableFields, wanted: ImmutableFields): boolean {
   return (
     stored.immutable === true ||
     stored.roleRef?.kind !== wanted.roleRef?.kind ||

@@ -7,11 +7,11 @@ import type { ProvisionAction } from "../plan/ProvisionAction.ts";
  */
 const spacing = 53;
 
-/** Bytes a millisecond, at most. */
+/** The peak rate in bytes per millisecond. */
 const peak = 2_000;
 
 /**
- * Bytes a millisecond in the long run, and bytes that may come on top of that: 700 MB in ten minutes. etcd keeps each
+ * The sustained rate in bytes per millisecond. With `burst`, it allows 700 MB in ten minutes. etcd keeps each
  * version for up to ten minutes (kube-apiserver 1.37, --etcd-compaction-interval). It stores 2 GiB by default, and then
  * refuses all writes of the cluster.
  */
@@ -19,7 +19,7 @@ const sustained = 1_000;
 
 const burst = 100_000_000;
 
-/** Milliseconds that a write of this many bytes takes up in the long run. */
+/** Milliseconds that a write of this many bytes takes at the sustained rate. */
 export function timeFor(bytes: number): number {
   return Math.max(spacing, bytes / sustained);
 }

@@ -89,7 +89,7 @@ describe("a linked cluster", () => {
     assert.equal(problem(), undefined);
   });
 
-  it("keeps its validators through ten minutes of silence, which status and metric tell", async () => {
+  it("keeps its validators through ten minutes of silence, which status and metric show", async () => {
     east.line.fail(away);
     await pass(600);
     assert.deepEqual(await west.foreigners(), [first]);

@@ -20,14 +20,23 @@ const slow = 5_000;
 function viewOf(
   api: KubeApi,
   clock: VirtualClock,
-  told: Pick<ProvisionViewOptions, "onChange" | "onPods" | "onFailure">,
+  reported: Pick<ProvisionViewOptions, "onChange" | "onPods" | "onFailure">,
 ): ProvisionView {
   const selectors = { namespaceSelector: "", podSelector: "" };
   const [memory, random] = [new ListMemory(), { next: () => 0 }];
-  return new ProvisionView({ api, clock, random, settings, memory, links: undefined, ...selectors, ...told });
+  return new ProvisionView({
+    api,
+    clock,
+    random,
+    settings,
+    memory,
+    links: undefined,
+    ...selectors,
+    ...reported,
+  });
 }
 
-/** Starts a view whose list request number `late` is slow, and records when it first reports a complete picture. */
+/** Starts a view whose list request number `late` is slow, and records when it first reports a complete observation. */
 async function start(late: number) {
   const clock = new VirtualClock();
   const memory = new MemoryApi({ clock });
@@ -42,10 +51,10 @@ async function start(late: number) {
       return typeof member === "function" ? (member.bind(target) as unknown) : member;
     },
   }) as KubeApi;
-  const told: { provisioning?: number; surveying?: number } = {};
+  const reported: { provisioning?: number; surveying?: number } = {};
   const view: ProvisionView = viewOf(api, clock, {
-    onChange: () => view.observe() && (told.provisioning ??= clock.monotonic()),
-    onPods: () => view.observePods() && (told.surveying ??= clock.monotonic()),
+    onChange: () => view.observe() && (reported.provisioning ??= clock.monotonic()),
+    onPods: () => view.observePods() && (reported.surveying ??= clock.monotonic()),
     onFailure: (what) => assert.fail(what),
   });
   const ending = new AbortController();
@@ -55,7 +64,7 @@ async function start(late: number) {
   ending.abort();
   await running;
   const after = (at = Infinity): number => at - began;
-  return { asked, provisioning: after(told.provisioning), surveying: after(told.surveying) };
+  return { asked, provisioning: after(reported.provisioning), surveying: after(reported.surveying) };
 }
 
 describe("what the provisioner sees at its start", () => {

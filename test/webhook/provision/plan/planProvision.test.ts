@@ -47,7 +47,7 @@ function carryOut(observed: ProvisionObservation, actions: readonly ProvisionAct
 /** Reconciles until nothing is left to do. */
 function settle(observed: ProvisionObservation): ProvisionObservation {
   let state = observed;
-  for (let look = 0; look < 4; look += 1) state = carryOut(state, planProvision(state, settings));
+  for (let round = 0; round < 4; round += 1) state = carryOut(state, planProvision(state, settings));
   assert.deepEqual(planProvision(state, settings), [], "it never settles");
   return state;
 }
@@ -67,7 +67,7 @@ describe("what the provisioner plans", () => {
     );
   });
 
-  it("settles in a few looks, whatever namespaces and accounts come and go", () => {
+  it("settles in a few reconciles, whatever namespaces and accounts come and go", () => {
     fc.assert(
       fc.property(namespaces, accounts, namespaces, accounts, (before, first, after, second) => {
         const state = settle({ ...emptyCluster, namespaces: before, accounts: first });
@@ -186,7 +186,7 @@ describe("what the provisioner plans", () => {
     assert.deepEqual(
       made(edited),
       { leaseTransitions: 13 },
-      "two of the three places where it stands are edited",
+      "two of the three places that hold it are edited",
     );
     const copy = {
       ...original,

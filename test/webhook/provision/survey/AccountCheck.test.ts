@@ -94,7 +94,7 @@ describe("AccountCheck", () => {
     await scene.end();
   });
 
-  it("tells once of an account that does not exist, on each of its pods, and of its return", async () => {
+  it("reports a missing account once, on each of its pods, and reports its return", async () => {
     const scene = new Scene({ v: 404 });
     await scene.clock.advance(200_000);
     assert.equal(scene.log.about("provision.account").length, 1);

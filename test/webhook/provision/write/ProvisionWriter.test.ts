@@ -35,18 +35,18 @@ function running(...namespaces: readonly string[]): Predecessors {
 
 describe("what another installation made", () => {
   it("is taken over once no webhook is in that one's namespace", async () => {
-    assert.equal(await running().whose(made("wrong"), signal), "wrong");
-    assert.equal(await running("elsewhere").whose(made("wrong"), signal), "wrong");
+    assert.equal(await running().findOwner(made("wrong"), signal), "wrong");
+    assert.equal(await running("elsewhere").findOwner(made("wrong"), signal), "wrong");
   });
 
   it("is not taken over while that installation has a webhook pod", async () => {
-    assert.equal(await running("wrong").whose(made("wrong"), signal), undefined);
+    assert.equal(await running("wrong").findOwner(made("wrong"), signal), undefined);
   });
 
   it("is distinguished from users' objects and from our own", async () => {
-    assert.equal(await running().whose(copy({}), signal), undefined);
-    assert.equal(await running().whose(copy({ [labels.provisionedFor]: "wrong" }), signal), undefined);
-    assert.equal(await running().whose(made("right"), signal), undefined);
+    assert.equal(await running().findOwner(copy({}), signal), undefined);
+    assert.equal(await running().findOwner(copy({ [labels.provisionedFor]: "wrong" }), signal), undefined);
+    assert.equal(await running().findOwner(made("right"), signal), undefined);
   });
 });
 

@@ -9,11 +9,11 @@ import { copiedAnnotations, isCanonical } from "./listIntegrity.ts";
 export interface ListCopy extends KubeObject {
   /** See digestOf. */
   readonly digest: string;
-  /** Only of a valid copy (isCanonical). */
+  /** Absent unless the copy is valid (isCanonical). */
   readonly revision?: Revision;
 }
 
-/** By digest. The check of a full list takes 100 ms, and hundreds of copies have the same content. */
+/** Caches validity by digest. The check of a full list takes 100 ms, and hundreds of copies have the same content. */
 const validity = new Map<string, boolean>();
 
 /** Number of digests to remember. */

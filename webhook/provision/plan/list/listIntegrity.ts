@@ -5,8 +5,9 @@ import { parseRevision } from "../../../../lib/contract/revision.ts";
 import type { ConfigMap } from "../../../../lib/kube/KubeObject.ts";
 
 /**
- * For the list and its copies. Stakater's Reloader restarts what mounts a ConfigMap that changes (Reloader 925):
- * validators whose template has the agent would all restart at each change of an address, which changes addresses.
+ * An annotation for the list and its copies. Stakater's Reloader restarts workloads that mount a changed ConfigMap
+ * (Reloader 925). Each new address would restart all validators whose template has the agent, and so cause more new
+ * addresses.
  */
 export const withoutRestarts = { "reloader.stakater.com/ignore": "true" };
 

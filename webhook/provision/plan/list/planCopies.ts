@@ -51,7 +51,7 @@ export function copiesWaitFor({ originalUnchangedFor }: ProvisionObservation): n
  * Copies the list into each enabled namespace except its own, where pods mount the list itself. Deletes copies in
  * namespaces that are no longer enabled. With an obstacle to copying, the other copies stay unchanged.
  *
- * An update has no finalizers, so it ends a terminating copy, and the next look creates a new one.
+ * An update has no finalizers, so it ends a terminating copy, and the next reconcile creates a new one.
  */
 export function planCopies(
   observed: ProvisionObservation,

@@ -38,7 +38,8 @@ export function planLease(
 }
 
 /**
- * Without a holder, so that the next leader starts a new epoch, and without owners, so that it isn't garbage-collected.
+ * The Lease without a holder, so that the next leader starts a new epoch, and without owners, so that it isn't
+ * garbage-collected.
  */
 function freed({ metadata, spec }: Lease, leaseTransitions: number): Lease {
   const { namespace, name, uid, resourceVersion, labels, annotations } = metadata;

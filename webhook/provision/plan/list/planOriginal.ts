@@ -32,8 +32,8 @@ function rememberedContent({ remembered }: ProvisionObservation, limit: number):
 
 /**
  * Maintains the shared ConfigMap. Recreates a deleted one as this process last saw it, so that agents never see an
- * empty list. A process that never saw it creates an empty one, which the leading agent fills at its next look. It does
- * not use copies, because tenants can edit them.
+ * empty list. A process that never saw it creates an empty one, which the leading agent fills at its next reconcile. It
+ * does not use copies, because tenants can edit them.
  *
  * Repairs a list that agents can't write: deletes an immutable one, and resets an epoch that no leader can follow.
  */
@@ -72,7 +72,7 @@ function peersOf(list: ConfigMap | undefined): Readonly<Record<string, string>> 
   return peers;
 }
 
-/** The next look recreates the list. */
+/** The next reconcile recreates the list. */
 function planRemoval(original: ConfigMap): readonly ProvisionAction[] {
   const { metadata } = original;
   const why = "it was immutable, so agents could not write the list";
