@@ -2,7 +2,7 @@ import { isIP, type LookupFunction } from "node:net";
 import { callbackify } from "node:util";
 import type { KubeConnection } from "../../../lib/kube/KubeConnection.ts";
 import type { Clock } from "../../../lib/runtime/Clock.ts";
-import { type NameSources, resolveHost } from "../../../lib/runtime/resolveHost.ts";
+import type { resolveHost } from "../../../lib/runtime/resolveHost.ts";
 import { withDeadline } from "../../../lib/runtime/withDeadline.ts";
 
 /** Milliseconds. If only one address family gets an answer, this leaves half of a request's deadline to connect. */
@@ -11,13 +11,13 @@ const deadline = 5_000;
 async function resolveBoth(
   host: string,
   clock: Clock,
-  sources: NameSources | undefined,
+  resolve: typeof resolveHost,
 ): Promise<readonly string[]> {
   try {
     // Node passes no signal to a lookup.
     const { signal } = new AbortController();
     const attempts = ([4, 6] as const).map((family) =>
-      withDeadline(clock, deadline, signal, (inner) => resolveHost(host, inner, { family, sources })),
+      withDeadline(clock, deadline, signal, (inner) => resolve(host, inner, { family })),
     );
     const results = await Promise.allSettled(attempts);
     const found = results.flatMap((result) => (result.status === "fulfilled" ? result.value : []));
@@ -29,14 +29,14 @@ async function resolveBoth(
   }
 }
 
-/** Resolves the server's name with resolveHost, so that links whose DNS never answers hold up no other link. */
+/** Resolves the server's name with `resolve`, not getaddrinfo, so that a DNS server that hangs delays no other link. */
 export function withOwnLookup(
   connection: KubeConnection,
   clock: Clock,
-  sources?: NameSources,
+  resolve: typeof resolveHost,
 ): KubeConnection {
   const lookup: LookupFunction = (host, { all }, done) => {
-    callbackify(() => resolveBoth(host, clock, sources))((error, found) => {
+    callbackify(() => resolveBoth(host, clock, resolve))((error, found) => {
       const addresses = (error ? [] : found).map((address) => ({ address, family: isIP(address) }));
       done(error, all ? addresses : (addresses[0]?.address ?? ""), addresses[0]?.family);
     });
