@@ -46,7 +46,7 @@ function see(observed: Partial<ProvisionObservation>): ProvisionObservation {
 function settle(initial: ProvisionObservation, memory: ListMemory): ProvisionObservation {
   let state = initial;
   for (let round = 0; round < 6; round += 1) {
-    memory.see(state.original);
+    memory.remember(state.original);
     state = {
       ...state,
       remembered: memory.last,
@@ -81,7 +81,7 @@ describe("list and Lease that nobody can write", () => {
         fc.option(epochs),
         (key, epoch, repeated, transitions, known) => {
           const memory = new ListMemory();
-          if (known !== null) memory.see(list(`${known}.3`));
+          if (known !== null) memory.remember(list(`${known}.3`));
           const original = list(`${key}.1`, epoch, `${repeated}.1`);
           const end = settle(see({ original, lease: lease(transitions) }), memory);
           const next = (end.lease?.spec?.leaseTransitions ?? 0) + 1;
@@ -99,7 +99,7 @@ describe("list and Lease that nobody can write", () => {
     fc.assert(
       fc.property(epochs, stated, fc.option(epochs), fc.boolean(), (key, epoch, known, withList) => {
         const memory = new ListMemory();
-        if (known !== null) memory.see(list(`${known}.3`));
+        if (known !== null) memory.remember(list(`${known}.3`));
         const seen = withList ? { original: list(`${key}.1`, epoch) } : { lease: lease(key) };
         const end = settle(see(seen), memory);
         const next = (end.lease?.spec?.leaseTransitions ?? 0) + 1;
@@ -111,7 +111,7 @@ describe("list and Lease that nobody can write", () => {
 
   it("are the list as it was last seen, and the Lease's epoch with it", () => {
     const memory = new ListMemory();
-    memory.see(list("7.3"));
+    memory.remember(list("7.3"));
     const end = settle(see({ original: list("2147483647.1"), lease: lease(2_147_483_647) }), memory);
     assert.deepEqual(end.original?.data, list("7.3").data);
     assert.equal(end.lease?.spec?.leaseTransitions, 7);

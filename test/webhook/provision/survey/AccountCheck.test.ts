@@ -67,6 +67,7 @@ class Scene {
         unlisted: () => undefined,
         evicted: () => undefined,
         links: () => undefined,
+        parameter: () => undefined,
         missingAccounts: (counts) => void (this.counts = counts),
       },
       events: { record: (note) => void this.events.push(note) },
