@@ -42,7 +42,8 @@ export function describeMalformedPod(object: unknown): string {
   const { field, value } = findField(object, error);
   if (error.keyword === "minItems") return `${field} is empty`;
   if (error.keyword !== "type" || value === undefined || value === null) return `${field} is missing`;
-  const type = String(error.params.type).replace(",null", "");
+  // Ajv declares a string here, but gives a list if the schema allows several types.
+  const type = [error.params.type].flat().join().replace(",null", "");
   if (type === "string" && (typeof value === "number" || typeof value === "boolean"))
     return `${field} is the ${typeof value} ${value}, and must be a string: quote it, as in "${value}"`;
   return `${field} must be ${typeNames[type] ?? type}`;
