@@ -35,7 +35,7 @@ left out.
   --help        this text
 
 comparison: with agents and with Core alone, side by side, each pod in a network namespace with no route out. Needs
-Linux, iptables, and root or unprivileged user namespaces. Three runs take about 8 GB of memory.
+Linux, iptables, and root or unprivileged user namespaces. Runs up to 300 Cores at a time.
 ${list(comparisons)}
 
 loopback: with agents, one after another, on the loopback interface.
