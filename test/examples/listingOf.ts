@@ -16,7 +16,7 @@ export function listingOf(pod: KubeObject, owner?: KubeObject): PeerView {
     .flatMap((slice) => readEndpointSlice(slice) ?? []);
   const node = owner?.kind === "StellarNode" ? readStellarNode(owner) : undefined;
   return planPeers({
-    nodes: node && [node],
+    nodes: node ? [node] : [],
     slices,
     selected: new Set(slices),
     loadBalancers: [],

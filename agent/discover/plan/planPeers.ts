@@ -12,14 +12,14 @@ import { planOtherClusters, sortByOrigin } from "./planOtherClusters.ts";
 
 /** The input of a view. */
 export interface Observation extends Admittance {
-  /** Undefined with source `endpointslices`. */
-  readonly nodes: readonly ObservedNode[] | undefined;
+  /** Empty with source `endpointslices`, and without the CRD. */
+  readonly nodes: readonly ObservedNode[];
   readonly slices: readonly ObservedSlice[];
   /**
    * The slices whose endpoints are validators without a StellarNode; the others only give addresses to
-   * StellarNodes. By default none beside `nodes`, otherwise all.
+   * StellarNodes.
    */
-  readonly selected?: ReadonlySet<ObservedSlice>;
+  readonly selected: ReadonlySet<ObservedSlice>;
   /** Empty if no validator advertises one. */
   readonly loadBalancers: readonly LoadBalancer[];
   readonly staticPeers: readonly Peer[];
@@ -71,11 +71,10 @@ function findPodAddresses(
  * list is too large for a ConfigMap, fitList cuts it.
  */
 export function planPeers(observation: Observation): PeerView {
-  const { nodes, slices, staticPeers } = observation;
+  const { slices, staticPeers } = observation;
   const byOrigin = sortByOrigin(slices, observation.peersNamespace);
-  const selected = observation.selected ?? new Set(nodes ? [] : slices);
-  const own = planCluster({ ...observation, nodes: nodes ?? [], slices: byOrigin.own, selected });
-  const others = planOtherClusters(byOrigin, own.entries, { ...observation, selected });
+  const own = planCluster({ ...observation, slices: byOrigin.own });
+  const others = planOtherClusters(byOrigin, own.entries, observation);
   const found = own.entries.map(({ peer }) => peer);
   const named = found.filter(isNamed).sort(comparePeers);
   const elsewhere = [...others.entries, ...staticPeers];

@@ -8,7 +8,10 @@ const json = (value: unknown) => ({ status: 200, body: JSON.stringify(value) });
 
 it("the quorum set includes the members of its inner sets", () => {
   const value = { t: 2, v: ["GA", { t: 1, v: ["GB", { t: 1, v: ["GC"] }] }] };
-  assert.deepEqual(readQuorumMembers(json({ qset: { value } })), { ok: true, value: new Set(["GA", "GB", "GC"]) });
+  assert.deepEqual(readQuorumMembers(json({ qset: { value } })), {
+    ok: true,
+    value: new Set(["GA", "GB", "GC"]),
+  });
 });
 
 it("a quorum set that is absent, empty or partly unknown is unreadable", () => {

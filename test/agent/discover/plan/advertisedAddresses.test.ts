@@ -87,6 +87,7 @@ describe("the advertised address of a StellarNode", () => {
       planPeers({
         nodes: nodes.map(readStellarNode).filter((each) => each !== undefined),
         slices: counting,
+        selected: new Set(),
         loadBalancers: services.map(readLoadBalancer).filter((each) => each !== undefined),
         counted: { which: "all" },
         loopbackPeers: false,
