@@ -49,14 +49,14 @@ function pathOf(links: readonly Link[], { places }: Ring): string {
 
 /** A validator's mark, drawn at the origin, for the ring and the legend. Shape and color show its state. */
 export function drawMark(state: Validator["state"], width: number): Markup {
-  const stands = isTroubled(state);
+  const isUpright = isTroubled(state);
   const [thickness, length] = [
-    stands ? Math.max(width, 7) : width,
-    stands ? Math.max(width + 4, 20) : Math.max(width, 12),
+    isUpright ? Math.max(width, 7) : width,
+    isUpright ? Math.max(width + 4, 20) : Math.max(width, 12),
   ];
   return markup("rect", {
     class: state,
-    x: stands ? -6 : -length / 2,
+    x: isUpright ? -6 : -length / 2,
     y: -thickness / 2,
     width: length,
     height: thickness,

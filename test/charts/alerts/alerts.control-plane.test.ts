@@ -430,10 +430,10 @@ describe("each alert of the chart, by the fault that it is for", { skip }, () =>
   it("StellarPeerListDiffers: a validator came, and nobody publishes", async () => {
     const { clock } = scene;
     const metrics = agent().apply;
-    const picture = new ScriptedPeerView(clock);
+    const view = new ScriptedPeerView(clock);
     let mounted = { document: makeDocument([makePeer(1)]), receivedAt: 0 };
     const selection = new PeerSelection({
-      view: picture,
+      view,
       mounted: { current: () => mounted },
       staticPeers: [],
       clock,
@@ -444,9 +444,9 @@ describe("each alert of the chart, by the fault that it is for", { skip }, () =>
       const differs = selection.differsFor();
       metrics.reconciled({ healthy: true, source, planned: 1, connected: 1, unread: 0, differs });
     };
-    picture.see([makePeer(1)]);
+    view.see([makePeer(1)]);
     await scene.after(20);
-    picture.see([makePeer(1), makePeer(2)]);
+    view.see([makePeer(1), makePeer(2)]);
     await scene.after(9);
     await scene.after(3, "StellarPeerListDiffers");
     mounted = { document: makeDocument([makePeer(1), makePeer(2)]), receivedAt: clock.monotonic() };

@@ -178,7 +178,7 @@ data:
           "id": 1,
           "type": "stat",
           "title": "Agents",
-          "description": "Agents that are scraped.",
+          "description": "Agents that Prometheus scrapes.",
           "datasource": {
             "type": "prometheus",
             "uid": "${datasource}"
@@ -228,7 +228,7 @@ data:
           "id": 2,
           "type": "stat",
           "title": "Leaders",
-          "description": "1 when all is well. 0 means that changes are not published; 2 is seen for a moment when the leader changes.",
+          "description": "1 is normal. With 0, no agent publishes changes. 2 can appear briefly when the leader changes.",
           "datasource": {
             "type": "prometheus",
             "uid": "${datasource}"
@@ -286,7 +286,7 @@ data:
           "id": 3,
           "type": "stat",
           "title": "Cores not healthy",
-          "description": "Cores that do not pass the health gate, of those whose agent is scraped.",
+          "description": "Cores that are not in sync or close no ledgers, among those whose agent is scraped.",
           "datasource": {
             "type": "prometheus",
             "uid": "${datasource}"
@@ -340,7 +340,7 @@ data:
           "id": 4,
           "type": "stat",
           "title": "Peers missing",
-          "description": "Planned connections that do not stand, over all Cores.",
+          "description": "Planned connections that are missing, across all Cores.",
           "datasource": {
             "type": "prometheus",
             "uid": "${datasource}"
@@ -394,7 +394,7 @@ data:
           "id": 5,
           "type": "stat",
           "title": "Without an agent",
-          "description": "Validator pods of enabled namespaces that slipped through: restart them.",
+          "description": "Validator pods in enabled namespaces that have no agent. Restart them.",
           "datasource": {
             "type": "prometheus",
             "uid": "${datasource}"
@@ -448,7 +448,7 @@ data:
           "id": 6,
           "type": "stat",
           "title": "Outdated agents",
-          "description": "Pods whose agent is of another version or image than new pods get.",
+          "description": "Pods whose agent has another version, image or setting than new pods get.",
           "datasource": {
             "type": "prometheus",
             "uid": "${datasource}"
@@ -502,7 +502,7 @@ data:
           "id": 7,
           "type": "state-timeline",
           "title": "What is wrong, and since when",
-          "description": "Empty while all is well. Short bars are usual when a validator starts or the leader changes; what lasts has an entry in docs/troubleshooting.md.",
+          "description": "Normally empty. Short bars appear when a validator starts or the leader changes. For longer ones, see docs/troubleshooting.md.",
           "datasource": {
             "type": "prometheus",
             "uid": "${datasource}"
@@ -621,7 +621,7 @@ data:
           "id": 8,
           "type": "timeseries",
           "title": "Validators seen",
-          "description": "Of each network, by the agent that sees most.",
+          "description": "Validators in each network, according to the agent that sees the most.",
           "datasource": {
             "type": "prometheus",
             "uid": "${datasource}"
@@ -651,7 +651,7 @@ data:
           "id": 9,
           "type": "timeseries",
           "title": "Cores",
-          "description": "Those that pass the health gate, of all whose agent is scraped.",
+          "description": "Cores that are in sync and close ledgers, among those whose agent is scraped.",
           "datasource": {
             "type": "prometheus",
             "uid": "${datasource}"
@@ -686,7 +686,7 @@ data:
           "id": 10,
           "type": "timeseries",
           "title": "Peers of all Cores",
-          "description": "Planned and connected should lie on each other.",
+          "description": "The lines for planned and connected peers should overlap.",
           "datasource": {
             "type": "prometheus",
             "uid": "${datasource}"
@@ -716,7 +716,7 @@ data:
           "id": 11,
           "type": "timeseries",
           "title": "From change to connection",
-          "description": "Median and 99th percentile of the last 15 minutes: from a change of the peers that count until Core was connected as planned.",
+          "description": "Median and 99th percentile of the last 15 minutes: the time from a change of peers until Core has all planned connections.",
           "datasource": {
             "type": "prometheus",
             "uid": "${datasource}"
@@ -750,8 +750,8 @@ data:
         {
           "id": 12,
           "type": "timeseries",
-          "title": "Age of agents' pictures",
-          "description": "How long ago each agent last knew what the API shows: 30 s and less while all is well. From 60 s on the mounted list counts where it is newer.",
+          "title": "Age of each agent's API data",
+          "description": "Time since each agent last confirmed its data with the API server. Up to 30 s is normal. After 60 s, the agent uses the mounted list if that is newer.",
           "datasource": {
             "type": "prometheus",
             "uid": "${datasource}"
@@ -780,8 +780,8 @@ data:
         {
           "id": 13,
           "type": "timeseries",
-          "title": "Mounted list and picture differ",
-          "description": "For how long each agent's mounted list has differed from what it sees: 90 s and less after each change, while leader, provisioner and kubelet are well.",
+          "title": "Mounted list differs from the API",
+          "description": "How long each agent's mounted list has differed from what the API shows. Up to 90 s after a change is normal.",
           "datasource": {
             "type": "prometheus",
             "uid": "${datasource}"
@@ -811,7 +811,7 @@ data:
           "id": 14,
           "type": "timeseries",
           "title": "Lists written",
-          "description": "Attempts to write the ConfigMap, by what came of them.",
+          "description": "Attempts to write the ConfigMap, by result.",
           "datasource": {
             "type": "prometheus",
             "uid": "${datasource}"
@@ -841,7 +841,7 @@ data:
           "id": 15,
           "type": "timeseries",
           "title": "Lists withheld and refused",
-          "description": "Leaders that hold the list back, and agents that do not take it: at present, by reason.",
+          "description": "Leaders that withhold the list, and agents that reject it, by reason.",
           "datasource": {
             "type": "prometheus",
             "uid": "${datasource}"
@@ -876,7 +876,7 @@ data:
           "id": 16,
           "type": "timeseries",
           "title": "Dials and reloads",
-          "description": "What Cores were asked for.",
+          "description": "Requests that agents sent to their Cores.",
           "datasource": {
             "type": "prometheus",
             "uid": "${datasource}"
