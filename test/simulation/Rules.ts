@@ -13,7 +13,7 @@ import type { KubeObject } from "../../lib/kube/KubeObject.ts";
 import type { ProcessClock } from "../lab/simulated/ProcessClock.ts";
 import { readList } from "./readList.ts";
 import type { Trace } from "./Trace.ts";
-import { type Truth, truthEntry } from "./Truth.ts";
+import { addressOf, type Truth, truthEntry } from "./Truth.ts";
 
 export interface StoredList extends KubeObject {
   readonly data?: Readonly<Record<string, string>>;
@@ -109,11 +109,16 @@ export class Rules {
   }
 
   /** Checks entries that disappeared from an agent's picture. The entries omit the network. */
-  unseen(who: string, clock: ProcessClock, removed: readonly string[]): void {
+  unseen(who: string, clock: ProcessClock, added: readonly string[], removed: readonly string[]): void {
     const allowed = this.#allowed(clock);
     for (const entry of this.#truth.current)
       if (removed.includes(entry.split("#")[0] ?? "") && this.#truth.wasShownThroughout(entry, allowed))
         this.violated(`${who} does not see ${entry} any more, which was there all the time`);
+    const lost = new Set(removed.map(addressOf));
+    for (const entry of added) lost.delete(addressOf(entry));
+    if (lost.size === 0) return;
+    for (const address of this.#truth.steadyAddresses(allowed))
+      if (lost.has(address)) this.violated(`${who} loses the running validator at ${address}`);
   }
 
   /** Checks the provisioner's successful write of the list or a copy. */
@@ -179,6 +184,9 @@ export class Rules {
     for (const entry of this.#truth.current)
       if (!listed.has(entry) && this.#truth.wasShownThroughout(entry, allowed))
         this.violated(`${writer} leaves out ${entry}, which was there all the time`);
+    for (const address of this.#truth.steadyAddresses(allowed))
+      if (!peers.some(({ peerString }) => peerString === address))
+        this.violated(`${writer} leaves out the running validator at ${address}`);
     if (peers.length === 0 && this.#truth.fewest(allowed, 0) > 0)
       this.violated(`${writer} lists nobody, and at no time was there nobody`);
   }

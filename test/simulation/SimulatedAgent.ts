@@ -41,6 +41,7 @@ export interface SimulatedAgentOptions {
   readonly validator: Validator;
   readonly pod: ValidatorPod;
   readonly source: AgentSettings["discoverySource"];
+  readonly staticPeers?: AgentSettings["staticPeers"];
   readonly probe: PeerProbe;
   /** True time. */
   readonly time: () => number;
@@ -89,7 +90,7 @@ export class SimulatedAgent {
   }
 }
 
-function settingsOf({ source, pod, validator }: SimulatedAgentOptions): AgentSettings {
+function settingsOf({ source, pod, staticPeers = [], validator }: SimulatedAgentOptions): AgentSettings {
   const { namespace, name, watches } = validator;
   return {
     pod: { namespace, name: `${name}-0`, uid: pod.uid, ip: pod.ip },
@@ -103,7 +104,7 @@ function settingsOf({ source, pod, validator }: SimulatedAgentOptions): AgentSet
     discoverySource: source,
     discoveryNamespaces: "enabled",
     discoverySelector: "stellar.org/node-type=Validator",
-    staticPeers: [],
+    staticPeers,
     staticPeersFromChart: false,
     loopbackPeers: false,
     candidate: watches ? "auto" : "true",
@@ -111,7 +112,7 @@ function settingsOf({ source, pod, validator }: SimulatedAgentOptions): AgentSet
     reloadPath: "/http-command?admin=true&command=config-reload",
     maxDialedPeers: 8,
     health: { host: "127.0.0.1", port: 0 },
-    dropPeers: "never",
+    dropPeers: pod.dropPeers,
     logLevel: "info",
   };
 }

@@ -9,15 +9,16 @@ import type { Clock } from "../../lib/runtime/Clock.ts";
 import type { Random } from "../../lib/runtime/Random.ts";
 import { objects } from "../lab/fixtures/objects.ts";
 import { CoreDatabase } from "../lab/fake-core/CoreDatabase.ts";
-import { CoreModel } from "../lab/fake-core/CoreModel.ts";
+import { CoreModel, type CoreModelOptions } from "../lab/fake-core/CoreModel.ts";
 import { FakeNetwork } from "../lab/fake-core/FakeNetwork.ts";
 import { MemoryApi } from "../lab/memory-api/MemoryApi.ts";
 import type { ValidatedWrite } from "../lab/memory-api/ObjectWriter.ts";
 import { openNamespace } from "../lab/memory-api/openNamespace.ts";
 import { promptCore } from "./FaultyCore.ts";
 import type { SimulatedNetwork } from "./SimulatedNetwork.ts";
+import { StellarNodeCrd } from "./StellarNodeCrd.ts";
 import { Truth, truthEntry } from "./Truth.ts";
-import type { Dated, Validator, ValidatorPod } from "./Validator.ts";
+import { type Dated, keyOf, type Validator, type ValidatorPod } from "./Validator.ts";
 import { WriteAudit } from "./WriteAudit.ts";
 
 const peerPort = 11_625;
@@ -40,6 +41,8 @@ export interface SimulatedClusterOptions {
   readonly random: Random;
   /** Validators are named after their pods, as in a cluster without StellarNodes. */
   readonly podNames: boolean;
+  /** Further options of a validator's Core. */
+  readonly configure?: (validator: Validator) => Partial<CoreModelOptions>;
   readonly onPod: (validator: Validator, pod: ValidatorPod) => void;
   readonly onPodGone: (pod: ValidatorPod) => void;
 }
@@ -47,6 +50,8 @@ export interface SimulatedClusterOptions {
 /** Simulates the API server, the operator, Kubernetes controllers and the Cores. Changes take effect immediately. */
 export class SimulatedCluster {
   readonly api: MemoryApi;
+  /** The API as agents and webhooks reach it. */
+  readonly crd: StellarNodeCrd;
   readonly audit = new WriteAudit();
   readonly truth: Truth;
   readonly network: FakeNetwork;
@@ -56,6 +61,12 @@ export class SimulatedCluster {
   readonly altered = new Set<string>();
   /** No write of the shared list is accepted. */
   refusesLists = false;
+  /** False from the moment the CRD is deleted: no StellarNode can be created. */
+  hasNodes = true;
+  /** When a Core last vanished. */
+  vanishedAt = -Infinity;
+  /** Entries that every list has beside the validators. */
+  staticEntries: readonly string[] = [];
   readonly #options: SimulatedClusterOptions;
   readonly #call = { signal: new AbortController().signal };
   /** Each version, and when it was superseded. */
@@ -69,6 +80,7 @@ export class SimulatedCluster {
     this.#options = options;
     this.network = new FakeNetwork({ quorum: options.quorum, random: options.random });
     this.api = new MemoryApi({ clock: options.clock, validate: (write) => this.#check(write) });
+    this.crd = new StellarNodeCrd(this.api);
     this.truth = new Truth(() => options.clock.monotonic());
   }
 
@@ -136,6 +148,20 @@ export class SimulatedCluster {
     await this.api.delete({ ...slice, namespace, name: `${name}-x1` }, this.#call);
   }
 
+  /** Deletes all StellarNodes, as the deletion of their CRD does, and leaves their pods running. */
+  async orphanPods(): Promise<void> {
+    this.hasNodes = false;
+    for (const validator of this.validators.filter(({ bare }) => !bare)) {
+      const { namespace, name } = validator;
+      this.#alter(validator);
+      this.#glimpse(validator, true);
+      this.#nodeDeletedAt.set(`${namespace}/${name}`, this.#now());
+      validator.bare = true;
+      await this.api.delete({ ...node, namespace, name }, this.#call);
+    }
+    this.#note();
+  }
+
   async suspend(validator: Validator): Promise<void> {
     validator.suspended = true;
     await this.#patchNode(validator, { suspended: true });
@@ -174,6 +200,7 @@ export class SimulatedCluster {
       ip,
       core,
       network,
+      dropPeers: "never",
       mounted: undefined,
       mountedAt: -Infinity,
       presentSince: -Infinity,
@@ -190,11 +217,20 @@ export class SimulatedCluster {
     this.#options.onPod(validator, pod);
   }
 
-  async stopPod(validator: Validator): Promise<void> {
+  /** The validator's node loses power: its processes end, and no socket is closed. The API shows nothing yet. */
+  vanish({ agent, core }: ValidatorPod): void {
+    agent?.process.kill();
+    this.vanishedAt = this.#now();
+    this.network.vanish(core);
+  }
+
+  /** `lingers`: the pod is deleted by force, and its Core keeps running. The next pod gets a new volume. */
+  async stopPod(validator: Validator, lingers = false): Promise<void> {
     const { namespace, name, pod } = validator;
     if (!pod) return;
     validator.pod = undefined;
-    pod.core.stop();
+    if (lingers) validator.core = undefined;
+    else pod.core.stop();
     this.#options.onPodGone(pod);
     const reference = { apiVersion: "v1", kind: "Pod", namespace, name: `${name}-0` };
     await this.api.delete(reference, { ...this.#call, gracePeriodSeconds: 0 });
@@ -237,18 +273,19 @@ export class SimulatedCluster {
   }
 
   #core(validator: Validator, ip: string): CoreModel {
-    const { namespace, name, network } = validator;
+    const { network } = validator;
     const reload = { onConfigReload: () => mountedPeers(validator) };
     const database = validator.core?.database ?? this.#copied(network);
     if (validator.core) this.network.remove(validator.core);
     validator.core = new CoreModel({
       clock: this.#options.clock,
       network: this.network,
-      name: `${namespace}-${name}`,
+      name: keyOf(validator),
       address: `${ip}:${peerPort}`,
       passphrase: network.passphrase,
       database,
       quorumMember: !validator.watches,
+      ...this.#options.configure?.(validator),
       ...(this.#options.reloads && reload),
     });
     return validator.core;
@@ -348,7 +385,7 @@ export class SimulatedCluster {
     const entries = listed.map(({ validator, pod }) =>
       this.#entry(validator, pod.ip, statedNetwork(validator)),
     );
-    this.truth.set(new Set(entries));
+    this.truth.set(new Set([...entries, ...this.staticEntries]));
   }
 }
 

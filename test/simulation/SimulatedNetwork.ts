@@ -20,9 +20,12 @@ export const hiddenNetwork: SimulatedNetwork = {
   spec: {},
 };
 
+/** The network that most validators are on. */
+export const usualNetwork = publicNetwork("testnet");
+
 /** The networks of a simulated cluster: two of SDF's and a custom one. */
 export const networkChoices: readonly SimulatedNetwork[] = [
-  publicNetwork("testnet"),
+  usualNetwork,
   publicNetwork("futurenet"),
   {
     name: "harbour",

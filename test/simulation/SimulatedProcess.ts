@@ -34,6 +34,8 @@ export class SimulatedProcess {
   readonly log: TraceLog;
   /** True time of its first picture of the validators. */
   picturedAt = Infinity;
+  /** The addresses that its picture has shown. */
+  readonly seen = new Set<string>();
   /** True once it has logged a failed API request for validators. */
   hasFailed = false;
   /** True time. */

@@ -12,6 +12,11 @@ export function truthEntry({
   return `${namespace}/${name}@${peerString}#${network}`;
 }
 
+/** The `ip:port` in an entry, with or without its network. */
+export function addressOf(entry: string): string {
+  return /@([^#]*)/.exec(entry)?.[1] ?? "";
+}
+
 interface Interval {
   readonly from: number;
   to: number;
@@ -25,6 +30,8 @@ export class Truth {
   readonly #shown = new Map<string, Interval[]>();
   readonly #glimpsed = new Set<string>();
   readonly #counts: { readonly at: number; readonly count: number }[] = [{ at: 0, count: 0 }];
+  /** Since when each current address has been shown, under whichever name. */
+  #addresses: ReadonlyMap<string, number> = new Map();
   #current: ReadonlySet<string> = new Set();
 
   constructor(now: () => number) {
@@ -47,6 +54,9 @@ export class Truth {
     for (const entry of this.#current) if (!entries.has(entry)) this.#last(entry).to = now;
     for (const entry of entries) if (!this.#current.has(entry)) this.#begin(entry, now);
     this.#current = entries;
+    this.#addresses = new Map(
+      [...entries].map(addressOf).map((address) => [address, this.#addresses.get(address) ?? now]),
+    );
     this.#counts.push({ at: now, count: entries.size });
   }
 
@@ -74,6 +84,12 @@ export class Truth {
   wasShownThroughout(entry: string, milliseconds: number): boolean {
     const from = this.#now() - milliseconds;
     return this.#current.has(entry) && this.#last(entry).from <= from;
+  }
+
+  /** The addresses that were shown all through the last `milliseconds`, even if their StellarNodes came or went. */
+  steadyAddresses(milliseconds: number): readonly string[] {
+    const from = this.#now() - milliseconds;
+    return [...this.#addresses].flatMap(([address, since]) => (since <= from ? address : []));
   }
 
   /** The smallest number of entries from `oldest` to `newest` milliseconds ago. */

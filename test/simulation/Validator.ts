@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
+import type { AgentSettings } from "../../agent/agentSettings.ts";
 import type { MountedFiles } from "../../agent/files/readMountedFiles.ts";
 import type { DirectoryAccess } from "../../agent/files/DirectoryAccess.ts";
 import { configMapKeys } from "../../lib/contract/names.ts";
@@ -14,6 +15,8 @@ export interface ValidatorPod {
   readonly core: CoreModel;
   /** The network that Core was configured with. */
   readonly network: SimulatedNetwork;
+  /** Its agent's DROP_PEERS. */
+  dropPeers: AgentSettings["dropPeers"];
   /** The files that the kubelet has mounted. */
   mounted: MountedFiles | undefined;
   /** True time of the last swap to other content. */
@@ -41,7 +44,7 @@ export interface Validator {
   /** True for a watcher: it is not a validator and is never listed, but its Core has an agent. */
   readonly watches: boolean;
   /** True if no StellarNode stands for it: only its pod's label makes it a validator. */
-  readonly bare: boolean;
+  bare: boolean;
   /** True if it is bare, and no label names its network either. */
   readonly unnamed: boolean;
   network: SimulatedNetwork;
@@ -52,6 +55,24 @@ export interface Validator {
   pod: ValidatorPod | undefined;
   /** Its pod's Core, or its last pod's: the volume and the place in the quorum set outlive pods. */
   core: CoreModel | undefined;
+}
+
+export const validatorNames = [
+  "ash",
+  "birch",
+  "cedar",
+  "elder",
+  "fir",
+  "hazel",
+  "larch",
+  "maple",
+  "oak",
+  "pine",
+];
+
+/** The node id of a validator's Core. */
+export function keyOf({ name, namespace }: Pick<Validator, "name" | "namespace">): string {
+  return `${namespace}-${name}`;
 }
 
 /** Mounts the ConfigMap keys that agents read, or removes the files, as the kubelet does. `now`: true time. */

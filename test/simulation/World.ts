@@ -5,6 +5,8 @@ import { defaultQuorum, majority } from "../lab/fake-core/Consensus.ts";
 import type { CoreModel } from "../lab/fake-core/CoreModel.ts";
 import { ModelProbe } from "../lab/fake-core/ModelProbe.ts";
 import { CoreRules } from "./CoreRules.ts";
+import { DropRules } from "./DropRules.ts";
+import { Peering } from "./Peering.ts";
 import { ProcessClock } from "../lab/simulated/ProcessClock.ts";
 import { Rules, Sightings } from "./Rules.ts";
 import { SeededRandom } from "../lab/simulated/SeededRandom.ts";
@@ -17,7 +19,8 @@ import { SimulatedTime } from "../lab/simulated/SimulatedTime.ts";
 import { SimulatedWebhook } from "./SimulatedWebhook.ts";
 import { SourceRules } from "./SourceRules.ts";
 import { Trace } from "./Trace.ts";
-import { swapMount, type Validator, type ValidatorPod } from "./Validator.ts";
+import { addressOf, truthEntry } from "./Truth.ts";
+import { swapMount, type Validator, validatorNames, type ValidatorPod } from "./Validator.ts";
 import { AuditedApi } from "./WriteAudit.ts";
 
 /** A fault to inject. Lasting faults have an `end`. */
@@ -48,6 +51,9 @@ const largest = 9;
 /** Probability that a world has a Core that is not a validator. */
 const isWatched = 0.2;
 
+/** Probability that a world that would read StellarNodes starts without their CRD. */
+const lacksCrd = 0.15;
+
 /** Milliseconds between kubelet syncs: during faults, and in calm periods. */
 const slowVisits = [60_000, 90_000] as const;
 
@@ -67,17 +73,19 @@ export class World {
   readonly cluster: SimulatedCluster;
   readonly rules: Rules;
   readonly sourceRules: SourceRules;
+  readonly dropRules = new DropRules(this);
+  readonly peering: Peering;
+  readonly source: "auto" | "endpointslices";
   /** Without the fence, editing the Lease can do harm, so only fenced worlds edit it. */
   readonly fenced: boolean;
   readonly webhooks: SimulatedWebhook[] = [];
-  /** Pods that are about to come back. */
+  /** Pods that are about to come back or to end. That happens at the latest when the faults end. */
   readonly starting = new Set<() => Promise<void>>();
   readonly call = { signal: new AbortController().signal };
   calm = false;
   readonly #coreRules: CoreRules;
   readonly #cores = new Map<string, CoreModel>();
   readonly #addresses = new Map<string, Set<string>>();
-  readonly #source: "auto" | "endpointslices";
   #starts = 0;
 
   constructor(seed: number) {
@@ -87,16 +95,24 @@ export class World {
     this.clock = new ProcessClock(this.time, { speed: 1, wallOffset: 0 });
     this.trace = new Trace(() => this.time.now());
     this.fenced = random.chance(0.8);
-    this.#source = random.chance(0.8) ? "auto" : "endpointslices";
+    this.source = random.chance(0.8) ? "auto" : "endpointslices";
     this.cluster = new SimulatedCluster({
       clock: this.clock,
       quorum: random.chance(0.5) ? defaultQuorum : majority,
       random: random.fork(),
       reloads: random.chance(0.3),
-      podNames: this.#source === "endpointslices",
+      podNames: this.source === "endpointslices",
+      configure: (validator) => ({
+        ...this.peering.configure(validator),
+        onDrop: (drop) => validator.pod && this.dropRules.dropped(validator.pod, drop),
+      }),
       onPod: (validator, pod) => this.#onPod(validator, pod),
       onPodGone: (pod) => this.#onPodGone(pod),
     });
+    this.peering = new Peering({ random: random.fork(), cluster: this.cluster, clock: this.clock });
+    this.cluster.staticEntries = this.peering.staticPeers.map(truthEntry);
+    for (const core of this.peering.publicPeers.cores)
+      if (this.peering.isStatic(core)) this.#cores.set(core.address, core);
     this.rules = new Rules(this.cluster.truth, this.trace, this.cluster.namespaces, () => this.time.now());
     this.sourceRules = new SourceRules(this.rules, () => this.time.now());
     this.#coreRules = new CoreRules({ rules: this.rules, truth: this.cluster.truth, cores: this.#cores });
@@ -104,6 +120,10 @@ export class World {
 
   async open(): Promise<void> {
     await this.cluster.open();
+    if (this.source === "auto" && this.random.chance(lacksCrd)) {
+      this.cluster.hasNodes = false;
+      this.cluster.crd.serve(false);
+    }
     for (let index = 0; index < 2; index += 1) this.startWebhook(index);
     const large = this.random.chance(isLarge);
     const count = large ? largest : this.random.integer(3, 6);
@@ -125,20 +145,19 @@ export class World {
     const { cluster, random } = this;
     const network = usual || random.chance(0.7) ? networkChoices[0] : random.pick(this.networks());
     const taken = new Set(cluster.validators.map(({ name }) => name));
-    const name = ["ash", "birch", "cedar", "elder", "fir", "hazel", "larch", "maple", "oak", "pine"].find(
-      (free) => !taken.has(free),
-    );
+    const name = validatorNames.find((free) => !taken.has(free));
     if (!name || !network) return;
-    const bare = !watches && this.networks(true).includes(network) && random.chance(0.35);
-    const unnamed = bare && random.chance(0.6);
+    const bare =
+      !cluster.hasNodes || (!watches && this.networks(true).includes(network) && random.chance(0.35));
+    const unnamed = bare && !watches && random.chance(0.6);
     const actual =
       unnamed && !usual && random.chance(0.5) ? random.pick([...networkChoices, hiddenNetwork]) : network;
     await cluster.create(random.pick(cluster.namespaces), name, actual, { watches, bare, unnamed });
   }
 
   /** An EndpointSlice can't name a custom network with its passphrase. */
-  networks(bare = false): typeof networkChoices {
-    return this.#source === "auto" && !bare ? networkChoices : networkChoices.slice(0, 2);
+  networks(bare = !this.cluster.hasNodes): typeof networkChoices {
+    return this.source === "auto" && !bare ? networkChoices : networkChoices.slice(0, 2);
   }
 
   /** Starts the pod's agent, unless it runs or the pod is gone. */
@@ -159,7 +178,8 @@ export class World {
       random: this.random.fork(),
       validator,
       pod,
-      source: this.#source,
+      source: this.source,
+      staticPeers: this.peering.staticPeers,
       probe: new ModelProbe(this.cluster.network, pod.core),
       onConnect: (from, address) => this.#onConnect(from, validator, pod, address),
       time: () => this.time.now(),
@@ -207,7 +227,7 @@ export class World {
     restart: () => void,
   ): SimulatedProcess {
     const { cluster, random, rules, time, trace } = this;
-    const api = new AuditedApi(cluster.api, cluster.audit, {
+    const api = new AuditedApi(cluster.crd, cluster.audit, {
       fenced,
       onList: (before, after) => {
         if (publishes) rules.published(name, process.clock, before, after);
@@ -228,10 +248,16 @@ export class World {
       past: (milliseconds) => cluster.past(milliseconds),
       speed: 0.9 + random.next() / 5,
       wallOffset: random.integer(-hour, hour),
-      onLine: ({ added, event, removed }) => {
+      onLine: ({ event, ...fields }) => {
         if (event === "discovery.changed") {
-          if (!this.#isOutdated(process)) rules.unseen(name, process.clock, removed as readonly string[]);
-          sightings.changed(added as readonly string[], removed as readonly string[]);
+          const { added, removed } = fields as Readonly<Record<"added" | "removed", readonly string[]>>;
+          if (!this.#isOutdated(process)) rules.unseen(name, process.clock, added, removed);
+          sightings.changed(added, removed);
+          for (const entry of added) process.seen.add(addressOf(entry));
+        }
+        if (event === "core.drop" && fields["reason"] === "room") {
+          const pod = cluster.running().find((each) => each.pod.agent?.process === process)?.pod;
+          if (pod) this.dropRules.madeRoom(pod, String(fields["peer"]));
         }
         if (event === "discovery.synced") process.picturedAt = time.now();
         if (event === "discovery.failed") process.hasFailed = true;
@@ -253,6 +279,8 @@ export class World {
   #onPod(validator: Validator, pod: ValidatorPod): void {
     const key = `${validator.namespace}/${validator.name}`;
     const { address } = pod.core;
+    pod.dropPeers = this.peering.drawDropPeers();
+    this.dropRules.started(validator, pod);
     this.#cores.set(address, pod.core);
     this.#addresses.set(key, (this.#addresses.get(key) ?? new Set()).add(address));
     this.time.after(this.random.integer(0, 3_000), () => this.startAgent(validator, pod));

@@ -42,6 +42,9 @@ const kinds: readonly (readonly [number, Draw])[] = [
   [2, validatorChanges.move],
   [3, validatorChanges.restart],
   [1, validatorChanges.collapse],
+  [2, validatorChanges.vanish],
+  [1, validatorChanges.forceDelete],
+  [0.7, validatorChanges.crd],
 ];
 
 const total = kinds.reduce((sum, [parts]) => sum + parts, 0);

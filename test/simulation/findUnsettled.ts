@@ -10,6 +10,8 @@ import type { Lease } from "../../lib/kube/election/Lease.ts";
 import type { ConfigMap } from "../../lib/kube/KubeObject.ts";
 import type { CoreModel } from "../lab/fake-core/CoreModel.ts";
 import { peersObjects } from "../lab/peersObjects.ts";
+import { isPromised } from "./promisedConnections.ts";
+import type { ValidatorPod } from "./Validator.ts";
 import type { World } from "./World.ts";
 
 /** Returns a sentence for each problem that remains after the faults end. */
@@ -21,8 +23,7 @@ export async function findUnsettled(world: World): Promise<readonly string[]> {
     ...(await unsettledCopies(world, list)),
     ...world.cluster.running().flatMap(({ validator, pod }) => {
       if (!pod.agent?.process.active) return [`the agent of ${validator.name} does not run`];
-      const healthy = canBeHealthy(world, pod.core);
-      return unsettledAgent(pod.agent.status(), healthy).map((what) => `${validator.name}: ${what}`);
+      return unsettledAgent(world, pod, pod.agent.status()).map((what) => `${validator.name}: ${what}`);
     }),
     ...missingConnections(world).map(
       ({ from, to }) => `the Core of ${from.validator.name} is not connected to ${to.validator.name}`,
@@ -103,17 +104,48 @@ async function unsettledCopies(world: World, list: ConfigMap | undefined): Promi
 /** True if it has a peer and enough members of its quorum set run. */
 function canBeHealthy(world: World, core: CoreModel): boolean {
   const { passphrase } = core.options;
-  const cores = world.cluster.running().map(({ pod }) => pod.core);
+  // Beside public peers, not all validators can be connected.
+  const cores = world.peering.isCrowded(core)
+    ? [...reachedFrom(core)]
+    : world.cluster.running().map(({ pod }) => pod.core);
   const running = cores.filter(({ options }) => options.passphrase === passphrase);
   const members = running.filter(({ options }) => options.quorumMember);
   return running.length > 1 && members.length >= world.cluster.network.quorumOf(core).threshold;
 }
 
-function unsettledAgent(status: AgentStatus, healthy: boolean): readonly string[] {
+function neighbours(core: CoreModel): readonly CoreModel[] {
+  return core.options.network.connectionsOf(core).map(({ other }) => other);
+}
+
+/** The Core and all that it reaches, directly or through others. */
+function reachedFrom(core: CoreModel): ReadonlySet<CoreModel> {
+  const reached = new Set([core]);
+  for (const each of reached) for (const next of neighbours(each)) reached.add(next);
+  return reached;
+}
+
+function lacking({ apply }: AgentStatus): AgentStatus["apply"]["peers"] {
+  return apply.peers.filter(({ planned, state }) => planned && state !== "connected");
+}
+
+/** The planned peers that the agent reports as not connected, although they could be. */
+export function openPeers(
+  world: World,
+  pod: ValidatorPod,
+  status: AgentStatus,
+): AgentStatus["apply"]["peers"] {
+  return lacking(status).filter(({ peerString }) => {
+    const other = world.cluster.network.coreAt(peerString);
+    return !other || neighbours(pod.core).includes(other) || isPromised(world, pod, other);
+  });
+}
+
+function unsettledAgent(world: World, pod: ValidatorPod, status: AgentStatus): readonly string[] {
   const { apply, discovery, file, peers, publish } = status;
-  const verdict = healthy ? "healthy" : "able";
+  const verdict = canBeHealthy(world, pod.core) ? "healthy" : "able";
   const { hash } = discovery;
-  const open = apply.peers.filter(({ planned, state }) => planned && state !== "connected");
+  const open = openPeers(world, pod, status);
+  const isRefused = lacking(status).length > open.length;
   const facts: readonly (readonly [boolean, string])[] = [
     [Object.keys(discovery.failures).length === 0, `discovery: ${JSON.stringify(discovery.failures)}`],
     [publish.withheld === undefined, `withheld: ${publish.withheld?.detail}`],
@@ -131,7 +163,7 @@ function unsettledAgent(status: AgentStatus, healthy: boolean): readonly string[
     [apply.unidentified?.length === 0, `unidentified: ${apply.unidentified?.join()}`],
     [apply.sharedNodeIds?.length === 0, `shared node ids: ${JSON.stringify(apply.sharedNodeIds)}`],
     [apply.applied === hash, `applied ${apply.applied}, not ${hash}`],
-    [apply.confirmed === hash, `confirmed ${apply.confirmed}, not ${hash}`],
+    [apply.confirmed === hash || isRefused, `confirmed ${apply.confirmed}, not ${hash}`],
   ];
   return facts.filter(([well]) => !well).map(([, what]) => what);
 }
@@ -149,15 +181,14 @@ interface MissingConnection {
 
 export function missingConnections(world: World): readonly MissingConnection[] {
   const running = world.cluster.running();
-  const { network } = world.cluster;
-  const neighbours = (core: CoreModel): readonly CoreModel[] =>
-    network.connectionsOf(core).map(({ other }) => other);
   return running.flatMap((from) => {
     const { pod } = from;
     const others = running.filter((other) => other.pod !== pod && other.pod.network === pod.network);
-    const reached = new Set(neighbours(pod.core));
-    if (others.length > dialed)
-      for (const core of reached) for (const next of neighbours(core)) reached.add(next);
-    return others.filter((other) => !reached.has(other.pod.core)).map((to) => ({ from, to }));
+    const planned =
+      others.length + (world.peering.isCrowded(pod.core) ? world.peering.staticPeers.length : 0);
+    const reached = planned > dialed ? reachedFrom(pod.core) : new Set(neighbours(pod.core));
+    return others
+      .filter(({ pod: { core } }) => !reached.has(core) && isPromised(world, pod, core))
+      .map((to) => ({ from, to }));
   });
 }

@@ -4,13 +4,16 @@ import { peersObjects } from "../lab/peersObjects.ts";
 import { coreFaults } from "./coreFaults.ts";
 import { drawFault } from "./drawFault.ts";
 import { promptCore } from "./FaultyCore.ts";
-import { findUnsettled, missingConnections } from "./findUnsettled.ts";
+import { findUnsettled, missingConnections, openPeers } from "./findUnsettled.ts";
 import type { SimulatedAgent } from "./SimulatedAgent.ts";
 import { protection } from "./storedFaults.ts";
 import { fairWeather } from "../lab/simulated/Weather.ts";
 import { World } from "./World.ts";
 
 const period = 1_000;
+
+/** Milliseconds between two calls of a public peer. */
+const callPeriod = 5 * period;
 
 /** Milliseconds for which a loop may be late after a pause. */
 const catchingUp = 100_000;
@@ -30,7 +33,9 @@ class Watcher {
         if (!agent?.process.active) continue;
         this.#look(agent);
         this.#world.sourceRules.look(agent, pod);
+        this.#world.dropRules.look(agent, pod);
       }
+      if (this.#world.time.now() % callPeriod === 0) this.#world.peering.callIn();
       this.start();
     });
   }
@@ -65,8 +70,11 @@ const recovery = 60_000;
 /** Recovery time after the second check of a list that lost more than half of its validators. */
 const afterSecondLook = 15_000;
 
-/** Recovery time after a Core has caught up from an archive. Its agent checks it every 30 s. */
+/** Recovery time after a Core has caught up from an archive or given up a dead socket. Its agent checks it every 30 s. */
 const afterCatchUp = 40_000;
+
+/** Further recovery time for agents to conclude that the StellarNode CRD is gone. */
+const crdGone = 60_000;
 
 const step = 1_000;
 
@@ -109,9 +117,11 @@ async function recover(world: World, until: number): Promise<void> {
     const left = end - time.now();
     if (left < afterSecondLook && isHeldBack(world)) end = time.now() + afterSecondLook;
     const catchesUp = cluster.validators.some(({ pod }) => pod?.core.tracking?.catchUp !== undefined);
-    if (catchesUp) end = Math.max(end, time.now() + afterCatchUp);
+    if (catchesUp || holdsDeadSocket(world)) end = Math.max(end, time.now() + afterCatchUp);
     if (left <= step && (isUnreached(world) || isSearching(world)))
       end = Math.max(end, Math.min(dialedAgain, time.now() + 5 * step));
+    if (left <= step && missesCrd(world))
+      end = Math.max(end, Math.min(until + crdGone, time.now() + afterSecondLook));
     if (left <= step && (await isProtected(world)))
       end = Math.max(end, Math.min(until + protection, time.now() + 5 * step));
   }
@@ -123,13 +133,31 @@ async function isProtected({ call, cluster }: World): Promise<boolean> {
   return (lease?.spec?.leaseDurationSeconds ?? 0) * 1_000 > defaultElectionTiming.leaseDuration;
 }
 
+/** An agent takes 404s for a failure until they have lasted a minute. */
+function missesCrd(world: World): boolean {
+  return (
+    !world.cluster.hasNodes &&
+    world.agents().some((agent) => "StellarNode" in agent.status().discovery.failures)
+  );
+}
+
+function holdsDeadSocket({ cluster }: World): boolean {
+  return cluster
+    .running()
+    .some(({ pod }) => cluster.network.connectionsOf(pod.core).some(({ dead }) => dead));
+}
+
 function isHeldBack(world: World): boolean {
   return world.agents().some((agent) => agent.status().publish.withheld?.reason === "shrinking");
 }
 
 function isUnreached(world: World): boolean {
-  const peers = world.agents().flatMap((agent) => agent.status().apply.peers);
-  return peers.some(({ planned, state }) => planned && state === "unreached");
+  return world.cluster
+    .running()
+    .some(
+      ({ pod }) =>
+        pod.agent && openPeers(world, pod, pod.agent.status()).some(({ state }) => state === "unreached"),
+    );
 }
 
 /** A Core without consensus drops a random peer every minute (OUT_OF_SYNC_RECONNECT_DELAY), and finds it again. */

@@ -13,6 +13,18 @@ function isThere(world: World, validator: Validator): boolean {
   return world.cluster.validators.includes(validator);
 }
 
+/** Starts the validator's next pod after a while, or when the faults end. */
+function replacePod(world: World, validator: Validator): void {
+  const start = async (): Promise<void> => {
+    const wanted = isThere(world, validator) && !validator.suspended && !validator.pod;
+    if (wanted) await world.cluster.startPod(validator);
+  };
+  world.starting.add(start);
+  world.time.after(world.random.integer(500, slowestStart), () => {
+    if (world.starting.delete(start)) void start();
+  });
+}
+
 /** Changes that users make to StellarNodes and pods. */
 export const validatorChanges = {
   create: (world: World): Fault => ({
@@ -80,15 +92,62 @@ export const validatorChanges = {
       what: `the pod of ${validator.name} is recreated`,
       begin: async () => {
         await world.cluster.stopPod(validator);
-        const start = async (): Promise<void> => {
-          const wanted = isThere(world, validator) && !validator.suspended && !validator.pod;
-          if (wanted) await world.cluster.startPod(validator);
-        };
-        world.starting.add(start);
-        world.time.after(world.random.integer(500, slowestStart), () => {
-          if (world.starting.delete(start)) void start();
-        });
+        replacePod(world, validator);
       },
     };
+  },
+
+  /** A node loses power. Its pod comes back elsewhere while the other Cores still hold their sockets. */
+  vanish: (world: World): Fault | undefined => {
+    const validator = pick(world, ({ pod }) => pod !== undefined);
+    const pod = validator?.pod;
+    if (!validator || !pod) return undefined;
+    return {
+      what: `the node of ${validator.name} vanishes`,
+      begin: async () => {
+        world.cluster.vanish(pod);
+        await world.cluster.stopPod(validator);
+        replacePod(world, validator);
+      },
+    };
+  },
+
+  /** The API forgets a pod whose Core keeps running, so two live Cores have one node id. */
+  forceDelete: (world: World): Fault | undefined => {
+    const validator = pick(world, ({ pod }) => pod !== undefined);
+    const core = validator?.pod?.core;
+    if (!validator || !core) return undefined;
+    const end = async (): Promise<void> => {
+      core.stop();
+      world.cluster.network.remove(core);
+    };
+    return {
+      what: `the pod of ${validator.name} is deleted by force, and its Core runs on`,
+      begin: async () => {
+        validator.pod?.agent?.process.kill();
+        await world.cluster.stopPod(validator, true);
+        world.starting.add(end);
+        replacePod(world, validator);
+      },
+      end: () => (world.starting.delete(end) ? end() : undefined),
+    };
+  },
+
+  /** Installs the operator's CRD, or deletes it and leaves the pods running. */
+  crd: (world: World): Fault | undefined => {
+    const { cluster, random, time } = world;
+    if (world.source !== "auto") return undefined;
+    const install = (): void => {
+      cluster.hasNodes = true;
+      cluster.crd.serve(true);
+    };
+    const remove = async (): Promise<void> => {
+      await cluster.orphanPods();
+      // Slow watches close before they have delivered the deletions.
+      time.after(random.integer(0, 200), () => cluster.crd.serve(cluster.hasNodes));
+    };
+    return cluster.hasNodes
+      ? { what: "the StellarNode CRD is deleted", begin: remove }
+      : { what: "the StellarNode CRD is installed", begin: install };
   },
 };

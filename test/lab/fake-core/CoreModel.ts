@@ -54,6 +54,8 @@ export interface CoreModelOptions {
   readonly database?: CoreDatabase;
   /** RUN_STANDALONE: `/peers`, `/connect` and `/droppeer` are unknown. */
   readonly standalone?: boolean;
+  /** Runs after `/droppeer` has ended a connection. */
+  readonly onDrop?: (drop: RecordedDrop) => void;
   /** Adds a config-reload command, which no real Core has yet. Runs on each reload and returns the peers to dial. */
   readonly onConfigReload?: () => readonly string[];
 }

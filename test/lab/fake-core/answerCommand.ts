@@ -127,11 +127,13 @@ function dropPeer(core: CoreModel, query: URLSearchParams): Outcome {
   if (!found) return { answer: text(`Peer ${node} not found`) };
   const { other } = found;
   const kept = connections.filter((each) => each !== found);
-  core.drops.push({ at: core.options.clock.monotonic(), connection: found, kept });
+  const drop = { at: core.options.clock.monotonic(), connection: found, kept };
+  const bansIt = query.get("ban") === "1";
   core.options.network.disconnect(core, other);
-  if (query.get("ban") !== "1") return { answer: text(`Drop peer: ${node}`) };
-  core.database.bans.add(other.key);
-  return { answer: text(`Drop and ban peer: ${node}`) };
+  if (bansIt) core.database.bans.add(other.key);
+  core.drops.push(drop);
+  core.options.onDrop?.(drop);
+  return { answer: text(`${bansIt ? "Drop and ban" : "Drop"} peer: ${node}`) };
 }
 
 function unban(core: CoreModel, query: URLSearchParams): Outcome {

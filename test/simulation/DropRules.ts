@@ -1,0 +1,199 @@
+import type { CoreModel, RecordedDrop } from "../lab/fake-core/CoreModel.ts";
+import type { FakeConnection } from "../lab/fake-core/CoreNetwork.ts";
+import { promptCore } from "./FaultyCore.ts";
+import type { SimulatedAgent } from "./SimulatedAgent.ts";
+import type { Validator, ValidatorPod } from "./Validator.ts";
+import { fairWeather } from "../lab/simulated/Weather.ts";
+import type { World } from "./World.ts";
+
+/** Milliseconds within which an undisturbed agent drops a dead connection once its validator answers elsewhere. */
+const dropsWithin = 20_000;
+
+/** Milliseconds for which an agent drops no second dead connection of one node id. Other tenants can fake a move. */
+const deadPause = { own: 35_000, foreign: Infinity };
+
+/** In these milliseconds, an agent may make room for one pod twice in vain. "Many minutes" of backoff follow. */
+const flapWindow = 300_000;
+
+const mostInVain = 2;
+
+/** Milliseconds after a drop within which the connection that it made room for must exist. */
+const helpsWithin = 10_000;
+
+/** Milliseconds after which a fresh picture certainly shows a pod. */
+const surelySeen = 100_000;
+
+/** The outbound slots that stay with peers other than the cluster's validators. */
+export function reservedSlots({ outboundSlots }: CoreModel): number {
+  return Math.max(1, Math.floor(outboundSlots / 2));
+}
+
+/** A drop that was to make room for a validator. */
+interface Attempt {
+  readonly at: number;
+  readonly wanted: CoreModel;
+  /** The start of the agent's Core. After a restart its configuration may differ, so the agent tries again. */
+  readonly startedOn: string;
+  helped: boolean;
+}
+
+/** A Core that a pod of the cluster runs or ran. */
+interface Origin {
+  readonly validator: Validator;
+  readonly since: number;
+}
+
+/** Invariants for the connections that agents drop, and for those that they must drop. */
+export class DropRules {
+  readonly #world: World;
+  readonly #origins = new Map<CoreModel, Origin>();
+  readonly #attempts = new WeakMap<SimulatedAgent, Attempt[]>();
+  /** By agent and vanished Core: since when nothing has kept the agent from dropping the dead connection. */
+  readonly #dueSince = new WeakMap<SimulatedAgent, ReadonlyMap<CoreModel, number>>();
+
+  constructor(world: World) {
+    this.#world = world;
+  }
+
+  started(validator: Validator, { core }: ValidatorPod): void {
+    this.#origins.set(core, { validator, since: this.#world.time.now() });
+  }
+
+  /** True for a validator of the cluster, as opposed to a watcher or a public peer. */
+  isValidator(core: CoreModel): boolean {
+    return this.#origins.get(core)?.validator.watches === false;
+  }
+
+  /** True if the agent beside `core` may make room for `other`. */
+  isEntitled(core: CoreModel, other: CoreModel): boolean {
+    const [own, others] = [this.#origins.get(core), this.#origins.get(other)];
+    return other.options.quorumMember !== false || own?.validator.namespace === others?.validator.namespace;
+  }
+
+  /** True if the agent has made room in vain, and so may be backing off. */
+  triedInVain(agent: SimulatedAgent): boolean {
+    return this.#attempts.get(agent)?.some(({ helped }) => !helped) === true;
+  }
+
+  /** Called when `/droppeer` ends a connection. */
+  dropped({ agent, core, dropPeers }: ValidatorPod, drop: RecordedDrop): void {
+    if (!agent) return;
+    const { connection } = drop;
+    const what = `${agent.process.name} drops ${connection.other.key} at ${connection.address}`;
+    const violated = (why: string): void => this.#world.rules.violated(`${what}, ${why}`);
+    this.#world.trace.add(
+      agent.process.name,
+      `drops ${connection.other.key}${connection.dead ? ", dead" : ""}`,
+    );
+    if (core.database.bans.size > 0) violated("and bans it");
+    if (dropPeers === "never") violated("with DROP_PEERS=never");
+    // `/droppeer` takes a key, so it hits whichever connection has replaced the one that the agent saw.
+    const looked = core.requests.findLast(({ target }) => target.startsWith("/peers"))?.at ?? -Infinity;
+    if (connection.dead || connection.authenticatedAt >= looked) return;
+    const objection =
+      dropPeers === "dead" ? "alive, with DROP_PEERS=dead" : this.#objection(agent, core, drop, looked);
+    if (objection !== undefined) violated(objection);
+  }
+
+  /** Called when an agent logs that it made room for a validator, which it names as `NAMESPACE/NAME`. */
+  madeRoom({ agent, core }: ValidatorPod, peer: string): void {
+    if (!agent) return;
+    const [wanted] =
+      [...this.#origins].findLast(
+        ([, { validator }]) => `${validator.namespace}/${validator.name}` === peer.replace(/-0$/, ""),
+      ) ?? [];
+    const { rules, time } = this.#world;
+    const what = `${agent.process.name} makes room for ${peer}`;
+    if (!wanted || !this.isValidator(wanted) || !this.isEntitled(core, wanted)) {
+      rules.violated(`${what}, which is no validator of its namespace or quorum set`);
+      return;
+    }
+    const { startedOn } = core;
+    const attempts = this.#attempts.get(agent)?.filter((each) => each.startedOn === startedOn) ?? [];
+    const inVain = attempts.filter(
+      (each) => each.wanted === wanted && !each.helped && each.at > time.now() - flapWindow,
+    );
+    if (inVain.length >= mostInVain) rules.violated(`${what} again, after ${inVain.length} drops in vain`);
+    const attempt = { at: time.now(), wanted, startedOn, helped: false };
+    this.#attempts.set(agent, [...attempts, attempt]);
+    // A connection that comes and is evicted at once is no help.
+    time.after(helpsWithin, () => {
+      attempt.helped = core.options.network.connectionsOf(core).some(({ other }) => other === wanted);
+    });
+  }
+
+  /** Checks that dead connections go long before Core's own timeout. */
+  look(agent: SimulatedAgent, pod: ValidatorPod): void {
+    const { cluster, rules, time } = this.#world;
+    if (pod.dropPeers === "never" || time.now() - cluster.vanishedAt > surelySeen) return;
+    const before = this.#dueSince.get(agent);
+    const due = cluster.network
+      .connectionsOf(pod.core)
+      .filter((each) => each.dead && this.#isDue(agent, pod, each));
+    const since = new Map(due.map(({ other }) => [other, before?.get(other) ?? time.now()]));
+    this.#dueSince.set(agent, since);
+    for (const [other, at] of since)
+      if (time.now() - at > dropsWithin)
+        rules.violated(
+          `${agent.process.name} keeps the dead connection with ${other.key}, which answers elsewhere`,
+        );
+  }
+
+  /** Why the agent must not drop this live connection, if it must not. */
+  #objection(
+    agent: SimulatedAgent,
+    core: CoreModel,
+    { connection, kept }: RecordedDrop,
+    looked: number,
+  ): string | undefined {
+    const { direction, other } = connection;
+    if (other.options.quorumMember !== false) return "which is alive and in its quorum set";
+    if (this.#world.peering.isStatic(other)) return "which is a static peer";
+    if (this.#isListed(agent, other)) return "which is alive and listed";
+    if (direction === "inbound") return "which takes no outbound slot";
+    const validators = kept.filter(
+      (each) =>
+        each.direction === "outbound" && each.authenticatedAt < looked && this.#isListed(agent, each.other),
+    );
+    const left = core.outboundSlots - validators.length - 1;
+    return left < reservedSlots(core)
+      ? `and leaves other peers ${left} of ${core.outboundSlots} slots`
+      : undefined;
+  }
+
+  #isListed(agent: SimulatedAgent, other: CoreModel): boolean {
+    const origin = this.#origins.get(other);
+    if (!origin || origin.validator.watches) return false;
+    const { apply, discovery } = agent.status();
+    const isOld = origin.validator.pod?.core === other && this.#world.time.now() - origin.since > surelySeen;
+    return (
+      apply.peers.some(({ peerString }) => peerString === other.address) ||
+      (isOld && (discovery.ageSeconds ?? Infinity) < 50)
+    );
+  }
+
+  /** True if the agent has seen the validator leave the connection's address, and no fault is in its way. */
+  #isDue(
+    agent: SimulatedAgent,
+    { core, coreLatency }: ValidatorPod,
+    { address, other }: FakeConnection,
+  ): boolean {
+    const { network } = this.#world.cluster;
+    const { process } = agent;
+    const successor = this.#origins.get(other)?.validator.pod?.core;
+    if (!successor?.running || !network.coreAt(successor.address) || successor.passphrase !== core.passphrase)
+      return false;
+    const isCalm = process.line.weather === fairWeather && !process.clock.stoodStill(dropsWithin);
+    if (!isCalm || !core.answersPlainly || coreLatency !== promptCore || address !== other.address)
+      return false;
+    const [own, others] = [core, other].map((each) => this.#origins.get(each)?.validator.namespace);
+    const last = core.drops.findLast(({ connection }) => connection.other.key === other.key);
+    if (last && this.#world.time.now() - last.at < (own === others ? deadPause.own : deadPause.foreign))
+      return false;
+    return (
+      process.seen.has(address) &&
+      process.seen.has(successor.address) &&
+      agent.status().peers.source === "picture"
+    );
+  }
+}

@@ -1,0 +1,55 @@
+import type { CoreModel } from "../lab/fake-core/CoreModel.ts";
+import type { FakeConnection } from "../lab/fake-core/CoreNetwork.ts";
+import { reservedSlots } from "./DropRules.ts";
+import type { ValidatorPod } from "./Validator.ts";
+import type { World } from "./World.ts";
+
+function taken(core: CoreModel, direction: FakeConnection["direction"]): readonly FakeConnection[] {
+  return core.options.network.connectionsOf(core).filter((each) => each.direction === direction);
+}
+
+/** True if Core takes the peer at its pod's address without any help. */
+function accepts(core: CoreModel, other: CoreModel, direction: FakeConnection["direction"]): boolean {
+  const connections = taken(core, direction);
+  const isFree = connections.length < (direction === "outbound" ? core.outboundSlots : core.inboundSlots);
+  if (!core.prefers(other)) return isFree && core.options.preferredOnly !== true;
+  return isFree || connections.some(({ address, other: { key } }) => !core.prefers({ address, key }));
+}
+
+/** True if the pod's agent may drop a public peer for `other`, and that would help. */
+function mayMakeRoom({ dropRules, peering }: World, pod: ValidatorPod, other: CoreModel): boolean {
+  const { agent, core, dropPeers } = pod;
+  if (dropPeers !== "auto" || core.options.preferredOnly === true) return false;
+  if (!dropRules.isValidator(other) || !dropRules.isEntitled(core, other)) return false;
+  const others = taken(core, "outbound").filter(
+    (each) => !dropRules.isValidator(each.other) && !peering.isStatic(each.other),
+  );
+  const droppable = others.filter((each) => each.other.options.quorumMember === false);
+  // A preferred public peer comes back and evicts the validator.
+  const prefersPublic = peering.publicPeers.cores.some((each) => core.prefers(each));
+  const backsOff =
+    agent !== undefined &&
+    dropRules.triedInVain(agent) &&
+    agent.status().apply.peers.some(({ refusal }) => refusal?.noDrop === "backoff");
+  return others.length > reservedSlots(core) && droppable.length > 0 && !prefersPublic && !backsOff;
+}
+
+function mayDial(world: World, pod: ValidatorPod, other: CoreModel): boolean {
+  return (
+    accepts(other, pod.core, "inbound") &&
+    (accepts(pod.core, other, "outbound") || mayMakeRoom(world, pod, other))
+  );
+}
+
+/**
+ * True if the pod's Core must get a connection with `other`. Beside public peers, that takes a side that has a free
+ * outbound slot, prefers the other, or may make room. Without public peers it always must.
+ */
+export function isPromised(world: World, pod: ValidatorPod, other: CoreModel): boolean {
+  if (!world.peering.isCrowded(pod.core)) return true;
+  const { dropRules, peering } = world;
+  const isListed = dropRules.isValidator(other) || peering.isStatic(other);
+  if (isListed && mayDial(world, pod, other)) return true;
+  const opposite = world.cluster.running().find((each) => each.pod.core === other)?.pod;
+  return opposite !== undefined && dropRules.isValidator(pod.core) && mayDial(world, opposite, pod.core);
+}
