@@ -82,6 +82,9 @@ const survival = 300_000;
 /** Seconds by which Core's age of a connection may lag: it is rounded down, and read a moment earlier. */
 const ageTolerance = 3;
 
+/** The share of the agent's time that Core's clock counts at least. */
+const slowestRate = 0.85;
+
 function podAddressOf({ peerString }: AnyPeer, { podAddresses }: Pick<Listing, "podAddresses">): string {
   return podAddresses.get(peerString) ?? peerString;
 }
@@ -141,7 +144,8 @@ export class StaleConnections {
     const asked: string[] = [];
     for (const [id, origin] of this.#origins) {
       const connection = connections.find((each) => each.id === id && each.address === origin.address);
-      const isReplaced = (connection?.ageSeconds ?? Infinity) + ageTolerance < (now - origin.seenAt) / 1_000;
+      const leastAge = (slowestRate * (now - origin.seenAt)) / 1_000 - ageTolerance;
+      const isReplaced = (connection?.ageSeconds ?? Infinity) < leastAge;
       origin.isConfirmed ||= this.#confirmations.get(confirmationKey(id, origin)).value === id;
       if (!connection || isReplaced) this.#origins.delete(id);
       else if (!hasLeft(origin, listing)) origin.leftAt = undefined;

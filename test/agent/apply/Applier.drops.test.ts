@@ -211,6 +211,25 @@ describe("an agent whose peer returns at a new address", () => {
       assert.equal(scene.metrics.times("dropped dead"), 1);
     });
 
+  it("drops the dead connection although Core's clock is slower than the agent's", async () => {
+    const wrap: ApplierSceneOptions["wrap"] = (core) => ({
+      peers: async (signal) => {
+        const result = await core.peers(signal);
+        if (!result.ok) return result;
+        const connections = result.value.connections.map((each) => ({ ...each, ageSeconds: (each.ageSeconds ?? 0) * 0.92 }));
+        return { ...result, value: { ...result.value, connections } };
+      },
+    });
+    scene = await new ApplierScene({ validators: 3, environment: { DROP_PEERS: "dead" }, wrap }).startHealthy();
+    await scene.publish().run().clock.advance(30_000);
+    scene.network.vanish(scene.other(2));
+    scene.publish([makeValidator(1), makeValidator(3)]);
+    await scene.clock.advance(55_000);
+    replace();
+    await scene.clock.advance(3_000);
+    assert.deepEqual(dropped(), ["10.0.0.2:11625"]);
+  });
+
   it("does not call the dead connection connected with never, and connects once it has timed out", async () => {
     await connected("never");
     scene.network.vanish(scene.other(2));
