@@ -39,7 +39,7 @@ export class CoreRules {
     const other = cores.get(address);
     if (own.has(address)) rules.violated(`${who} dials itself at ${address}`);
     else if (!other && fresh) rules.violated(`${who} dials ${address}, which its picture never showed`);
-    else if (other && !other.passphrases.includes(saidNetwork(core) ?? "") && !truth.wasGlimpsed(address))
+    else if (other && !this.#seemsSameNetwork(core, other) && !truth.wasGlimpsed(address))
       rules.violated(`${who} dials ${address}, which is on another network`);
     this.#checkConnected(who, core, address);
   }
@@ -50,9 +50,19 @@ export class CoreRules {
     const looks = core.requests.filter(({ target }) => target === "/info").slice(-2);
     if (looks.length < 2 || !looks.every(wasHealthy))
       rules.violated(`${who} has a Core reload that was not healthy twice`);
-    const isStated = core.options.quorumMember !== false && !truth.unnamed.has(core.address);
+    const isStated =
+      core.options.quorumMember !== false &&
+      !truth.unnamed.has(core.address) &&
+      !truth.labeledOnly.has(core.options.passphrase);
     if (isStated && saidNetwork(core) !== core.options.passphrase)
       rules.violated(`${who} has a Core reload that is on another network`);
+  }
+
+  /** Where the API has no passphrase, the label decides. */
+  #seemsSameNetwork(core: CoreModel, { passphrases }: CoreModel): boolean {
+    const { passphrase } = core.options;
+    const isByLabel = this.#options.truth.labeledOnly.has(passphrase) && passphrases.includes(passphrase);
+    return isByLabel || passphrases.includes(saidNetwork(core) ?? "");
   }
 
   #checkConnected(who: string, core: CoreModel, address: string): void {

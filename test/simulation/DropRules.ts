@@ -89,7 +89,7 @@ export class DropRules {
     if (dropPeers === "never") violated("with DROP_PEERS=never");
     // `/droppeer` takes a key, so it hits whichever connection has replaced the one that the agent saw.
     const looked = core.requests.findLast(({ target }) => target.startsWith("/peers"))?.at ?? -Infinity;
-    if (connection.dead || connection.authenticatedAt >= looked) return;
+    if (connection.dead || connection.authenticatedAt >= looked || this.#isSuperseded(connection.other)) return;
     const objection =
       dropPeers === "dead" ? "alive, with DROP_PEERS=dead" : this.#objection(agent, core, drop, looked);
     if (objection !== undefined) violated(objection);
@@ -161,11 +161,20 @@ export class DropRules {
       : undefined;
   }
 
+  /**
+   * True for a Core that outlived its pod and that pod's successor. An agent can't tell its address from a Service in
+   * front of the successor, so it takes the connection for dead when the successor is replaced in turn.
+   */
+  #isSuperseded(other: CoreModel): boolean {
+    const addresses = this.#origins.get(other)?.validator.addresses ?? [];
+    return addresses.slice(0, -2).some(({ value }) => other.address.startsWith(`${value}:`));
+  }
+
   #isListed(agent: SimulatedAgent, other: CoreModel): boolean {
     const origin = this.#origins.get(other);
-    if (!origin || origin.validator.watches) return false;
+    if (!origin || origin.validator.watches || origin.validator.pod?.core !== other) return false;
     const { apply, discovery } = agent.status();
-    const isOld = origin.validator.pod?.core === other && this.#world.time.now() - origin.since > surelySeen;
+    const isOld = this.#world.time.now() - origin.since > surelySeen;
     return (
       apply.peers.some(({ peerString }) => peerString === other.address) ||
       (isOld && (discovery.ageSeconds ?? Infinity) < 50)

@@ -1,5 +1,5 @@
 import { labels, names } from "../../lib/contract/names.ts";
-import { networkOf, unknownNetwork } from "../../lib/contract/networks.ts";
+import { networkOf, knownPassphrases, unknownNetwork } from "../../lib/contract/networks.ts";
 import { parsePeerDocument } from "../../lib/contract/parsePeerDocument.ts";
 import { provisionedNodeType } from "../../lib/contract/validatorServices.ts";
 import { ApiError } from "../../lib/kube/ApiError.ts";
@@ -157,6 +157,8 @@ export class SimulatedCluster {
       this.#glimpse(validator, true);
       this.#nodeDeletedAt.set(`${namespace}/${name}`, this.#now());
       validator.bare = true;
+      const { network } = validator;
+      if (!knownPassphrases.has(network.name)) this.truth.labeledOnly.add(network.passphrase);
       await this.api.delete({ ...node, namespace, name }, this.#call);
     }
     this.#note();

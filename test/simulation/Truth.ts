@@ -26,6 +26,8 @@ interface Interval {
 export class Truth {
   /** The past and present Cores whose networks the API does not show, by address. */
   readonly unnamed = new Map<string, CoreModel>();
+  /** The passphrases of networks that the API shows by a label alone, since their StellarNodes went with the CRD. */
+  readonly labeledOnly = new Set<string>();
   readonly #now: () => number;
   readonly #shown = new Map<string, Interval[]>();
   readonly #glimpsed = new Set<string>();

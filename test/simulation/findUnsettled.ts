@@ -113,8 +113,19 @@ function canBeHealthy(world: World, core: CoreModel): boolean {
   return running.length > 1 && members.length >= world.cluster.network.quorumOf(core).threshold;
 }
 
+/** True if an agent's verdict is not yet the one that Core's present connections lead to. */
+export function hasOutdatedVerdict(world: World, { agent, core }: ValidatorPod): boolean {
+  return agent?.status().apply.core.verdict !== (canBeHealthy(world, core) ? "healthy" : "able");
+}
+
+/** When the youngest connection was made among the Cores that this one reaches. */
+export function lastConnectedAt(core: CoreModel): number {
+  const connections = [...reachedFrom(core)].flatMap((each) => core.options.network.connectionsOf(each));
+  return Math.max(-Infinity, ...connections.map(({ authenticatedAt }) => authenticatedAt));
+}
+
 function neighbours(core: CoreModel): readonly CoreModel[] {
-  return core.options.network.connectionsOf(core).map(({ other }) => other);
+  return core.options.network.connectionsOf(core).flatMap(({ dead, other }) => (dead ? [] : other));
 }
 
 /** The Core and all that it reaches, directly or through others. */

@@ -4,7 +4,7 @@ import { peersObjects } from "../lab/peersObjects.ts";
 import { coreFaults } from "./coreFaults.ts";
 import { drawFault } from "./drawFault.ts";
 import { promptCore } from "./FaultyCore.ts";
-import { findUnsettled, missingConnections, openPeers } from "./findUnsettled.ts";
+import { findUnsettled, hasOutdatedVerdict, lastConnectedAt, missingConnections, openPeers } from "./findUnsettled.ts";
 import type { SimulatedAgent } from "./SimulatedAgent.ts";
 import { protection } from "./storedFaults.ts";
 import { fairWeather } from "../lab/simulated/Weather.ts";
@@ -76,6 +76,12 @@ const afterCatchUp = 40_000;
 /** Further recovery time for agents to conclude that the StellarNode CRD is gone. */
 const crdGone = 60_000;
 
+/** Time for the copies and the kubelets to bring a list that was written late. */
+const delivery = 8_000;
+
+/** The longest further recovery time while Cores beside public peers regroup, or a late list is on its way. */
+const longestWait = 180_000;
+
 const step = 1_000;
 
 /** Probability that the last fault restarts all Cores with empty peer tables. */
@@ -110,16 +116,21 @@ export async function simulate(seed: number): Promise<Outcome> {
  * the full protection period.
  */
 async function recover(world: World, until: number): Promise<void> {
-  const { cluster, time } = world;
+  const { cluster, rules, time } = world;
   const dialedAgain = 2 * until - recovery - beginning;
   for (let end = until; time.now() < end;) {
+    const { publications } = rules;
     await time.runUntil(Math.min(end, time.now() + step));
+    if (rules.publications > publications)
+      end = Math.max(end, Math.min(until + longestWait, time.now() + delivery));
     const left = end - time.now();
     if (left < afterSecondLook && isHeldBack(world)) end = time.now() + afterSecondLook;
     const catchesUp = cluster.validators.some(({ pod }) => pod?.core.tracking?.catchUp !== undefined);
     if (catchesUp || holdsDeadSocket(world)) end = Math.max(end, time.now() + afterCatchUp);
     if (left <= step && (isUnreached(world) || isSearching(world)))
       end = Math.max(end, Math.min(dialedAgain, time.now() + 5 * step));
+    if (left <= step && isRegrouping(world))
+      end = Math.max(end, Math.min(until + longestWait, time.now() + 5 * step));
     if (left <= step && missesCrd(world))
       end = Math.max(end, Math.min(until + crdGone, time.now() + afterSecondLook));
     if (left <= step && (await isProtected(world)))
@@ -145,6 +156,17 @@ function holdsDeadSocket({ cluster }: World): boolean {
   return cluster
     .running()
     .some(({ pod }) => cluster.network.connectionsOf(pod.core).some(({ dead }) => dead));
+}
+
+/** Cores find public peers by themselves, at any time. That may complete a quorum, or show that one of them is behind. */
+function isRegrouping(world: World): boolean {
+  const since = world.time.now() - 2 * afterCatchUp;
+  return world.cluster
+    .running()
+    .some(
+      ({ pod }) =>
+        world.peering.isCrowded(pod.core) && hasOutdatedVerdict(world, pod) && lastConnectedAt(pod.core) > since,
+    );
 }
 
 function isHeldBack(world: World): boolean {

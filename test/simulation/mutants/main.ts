@@ -27,6 +27,9 @@ const copied = [
   "package.json",
 ];
 
+/** The first failed seed in the simulation's output, and its first violation. */
+const failure = /^seed (\d+):\n {2}(.*)$/m;
+
 async function withCopy<T>(work: (directory: string) => Promise<T>): Promise<T> {
   const directory = await mkdtemp(join(tmpdir(), "mutants-"));
   try {
@@ -38,8 +41,8 @@ async function withCopy<T>(work: (directory: string) => Promise<T>): Promise<T> 
   }
 }
 
-async function outputOf(directory: string, seeds: number): Promise<string> {
-  const args = ["test/simulation/main.ts", "--seeds", String(seeds), "--failures", "1", "--workers", "1"];
+async function outputOf(directory: string, first: number, seeds: number): Promise<string> {
+  const args = ["test/simulation/main.ts", `--first=${first}`, `--seeds=${seeds}`, "--failures=1", "--workers=1"];
   // All files but one are the same for each mutant, and the cache goes by content.
   const env = { ...process.env, NODE_COMPILE_CACHE: join(directory, "compiled") };
   const child = spawn(process.execPath, args, { cwd: directory, env, stdio: ["ignore", "pipe", "inherit"] });
@@ -59,8 +62,8 @@ async function hunt(directory: string, mutant: Mutant, seeds: number): Promise<s
     sound.replace(mutant.find, () => mutant.replace),
   );
   try {
-    const output = await outputOf(directory, seeds);
-    const [, seed, violation = ""] = /^seed (\d+):\n {2}(.*)$/m.exec(output) ?? [];
+    const known = mutant.seed === undefined ? null : failure.exec(await outputOf(directory, mutant.seed, 1));
+    const [, seed, violation = ""] = known ?? failure.exec(await outputOf(directory, 1, seeds)) ?? [];
     return seed && `| ${mutant.name} | ${seed} | ${violation.slice(0, 110).replaceAll("|", "/")} |`;
   } finally {
     await writeFile(file, sound);

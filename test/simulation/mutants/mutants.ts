@@ -5,6 +5,8 @@ export interface Mutant {
   /** Must occur exactly once in the file. */
   readonly find: string;
   readonly replace: string;
+  /** A seed that has shown it. The search begins there, and starts over if the worlds have changed since. */
+  readonly seed?: number;
 }
 
 /** Bugs that the simulation has to notice. */
@@ -300,14 +302,14 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: "a deleted CRD takes the labeled pods along",
-    file: "agent/discover/Sources.ts",
+    file: "agent/discover/ClusterObserver.ts",
     find: "const selected = new Set(known.filter(isSelected));",
     replace: "const selected = new Set(this.#nodesServed === false ? [] : known.filter(isSelected));",
   },
   {
     name: "a deleted CRD is waited for without end",
-    file: "agent/discover/Sources.ts",
-    find: "refusals.last - refusals.first > goneAfter",
-    replace: "refusals.last - refusals.first > goneAfter * 1_000",
+    file: "agent/discover/ClusterObserver.ts",
+    find: "errorStreak.last - errorStreak.first > goneAfter",
+    replace: "errorStreak.last - errorStreak.first > goneAfter * 1_000",
   },
 ];
