@@ -89,7 +89,8 @@ export class DropRules {
     if (dropPeers === "never") violated("with DROP_PEERS=never");
     // `/droppeer` takes a key, so it hits whichever connection has replaced the one that the agent saw.
     const looked = core.requests.findLast(({ target }) => target.startsWith("/peers"))?.at ?? -Infinity;
-    if (connection.dead || connection.authenticatedAt >= looked || this.#isSuperseded(connection.other)) return;
+    if (connection.dead || connection.authenticatedAt >= looked || this.#isSuperseded(connection.other))
+      return;
     const objection =
       dropPeers === "dead" ? "alive, with DROP_PEERS=dead" : this.#objection(agent, core, drop, looked);
     if (objection !== undefined) violated(objection);

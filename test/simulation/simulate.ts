@@ -4,7 +4,13 @@ import { peersObjects } from "../lab/peersObjects.ts";
 import { coreFaults } from "./coreFaults.ts";
 import { drawFault } from "./drawFault.ts";
 import { promptCore } from "./FaultyCore.ts";
-import { findUnsettled, hasOutdatedVerdict, lastConnectedAt, missingConnections, openPeers } from "./findUnsettled.ts";
+import {
+  findUnsettled,
+  hasOutdatedVerdict,
+  lastConnectedAt,
+  missingConnections,
+  openPeers,
+} from "./findUnsettled.ts";
 import type { SimulatedAgent } from "./SimulatedAgent.ts";
 import { protection } from "./storedFaults.ts";
 import { fairWeather } from "../lab/simulated/Weather.ts";
@@ -165,7 +171,9 @@ function isRegrouping(world: World): boolean {
     .running()
     .some(
       ({ pod }) =>
-        world.peering.isCrowded(pod.core) && hasOutdatedVerdict(world, pod) && lastConnectedAt(pod.core) > since,
+        world.peering.isCrowded(pod.core) &&
+        hasOutdatedVerdict(world, pod) &&
+        lastConnectedAt(pod.core) > since,
     );
 }
 

@@ -216,11 +216,18 @@ describe("an agent whose peer returns at a new address", () => {
       peers: async (signal) => {
         const result = await core.peers(signal);
         if (!result.ok) return result;
-        const connections = result.value.connections.map((each) => ({ ...each, ageSeconds: (each.ageSeconds ?? 0) * 0.92 }));
+        const connections = result.value.connections.map((each) => ({
+          ...each,
+          ageSeconds: (each.ageSeconds ?? 0) * 0.92,
+        }));
         return { ...result, value: { ...result.value, connections } };
       },
     });
-    scene = await new ApplierScene({ validators: 3, environment: { DROP_PEERS: "dead" }, wrap }).startHealthy();
+    scene = await new ApplierScene({
+      validators: 3,
+      environment: { DROP_PEERS: "dead" },
+      wrap,
+    }).startHealthy();
     await scene.publish().run().clock.advance(30_000);
     scene.network.vanish(scene.other(2));
     scene.publish([makeValidator(1), makeValidator(3)]);

@@ -42,7 +42,13 @@ async function withCopy<T>(work: (directory: string) => Promise<T>): Promise<T> 
 }
 
 async function outputOf(directory: string, first: number, seeds: number): Promise<string> {
-  const args = ["test/simulation/main.ts", `--first=${first}`, `--seeds=${seeds}`, "--failures=1", "--workers=1"];
+  const args = [
+    "test/simulation/main.ts",
+    `--first=${first}`,
+    `--seeds=${seeds}`,
+    "--failures=1",
+    "--workers=1",
+  ];
   // All files but one are the same for each mutant, and the cache goes by content.
   const env = { ...process.env, NODE_COMPILE_CACHE: join(directory, "compiled") };
   const child = spawn(process.execPath, args, { cwd: directory, env, stdio: ["ignore", "pipe", "inherit"] });
