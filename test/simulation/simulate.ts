@@ -79,8 +79,8 @@ const afterSecondLook = 15_000;
 /** Recovery time after a Core has caught up from an archive or given up a dead socket. Its agent checks it every 30 s. */
 const afterCatchUp = 40_000;
 
-/** Further recovery time for agents to conclude that the StellarNode CRD is gone. */
-const crdGone = 60_000;
+/** Further recovery time for agents to conclude that the StellarNode CRD is gone, and to act on it. */
+const crdGone = 90_000;
 
 /** Time for the copies and the kubelets to bring a list that was written late. */
 const delivery = 8_000;
@@ -137,7 +137,7 @@ async function recover(world: World, until: number): Promise<void> {
       end = Math.max(end, Math.min(dialedAgain, time.now() + 5 * step));
     if (left <= step && isRegrouping(world))
       end = Math.max(end, Math.min(until + longestWait, time.now() + 5 * step));
-    if (left <= step && missesCrd(world))
+    if (left < afterSecondLook && missesCrd(world))
       end = Math.max(end, Math.min(until + crdGone, time.now() + afterSecondLook));
     if (left <= step && (await isProtected(world)))
       end = Math.max(end, Math.min(until + protection, time.now() + 5 * step));
