@@ -249,9 +249,10 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: "DROP_PEERS=dead makes room, too",
+    seed: 3,
     file: "agent/apply/plan/decideDrop.ts",
-    find: '(input.setting === "dead" && input.cause === "stale-connection")',
-    replace: 'input.setting === "dead"',
+    find: '"never" : dropPeers;',
+    replace: '"never" : dropPeers === "dead" ? "auto" : dropPeers;',
   },
   {
     name: "room is made for any tenant",
