@@ -46,6 +46,11 @@ function waitDelay(waitingFor: string, { isCrowded = false, streak }: DelayInput
  */
 const handshake = 225;
 
+/** A refused peer stays `unreached` while Core tries it again. Only its `direction` shows that connection. */
+function isHandshaking({ direction, state }: PeerStatus): boolean {
+  return state === "asked" || state === "pending" || (state === "unreached" && direction !== undefined);
+}
+
 /** Milliseconds until the next reconcile of a pending handshake. */
 function settleDelay(sinceAction: number): number {
   if (sinceAction < handshake) return Math.max(minDelay, handshake - sinceAction);
@@ -61,7 +66,7 @@ function settleDelay(sinceAction: number): number {
 export function decideDelay(input: DelayInput): number {
   const { step, waitingFor, peers, sinceAction } = input;
   if (step.do !== "nothing") return minDelay;
-  const settling = peers.some(({ planned, state }) => planned && (state === "asked" || state === "pending"));
+  const settling = peers.some((peer) => peer.planned && isHandshaking(peer));
   const delays = [steady, step.dueIn];
   if (settling) delays.push(settleDelay(sinceAction));
   if (waitingFor !== undefined) delays.push(waitDelay(waitingFor, input));

@@ -40,6 +40,13 @@ describe("the next reconcile", () => {
       assert.deepEqual(delays, [225, 125, 100, 100, 100, 1_000, 1_000, 5_000]);
     });
 
+  it("follows the handshake of a refused peer, too, so that its retry is not late", () => {
+    assert.equal(
+      next({ peers: [{ ...peer("unreached"), direction: "outbound" }], sinceAction: 2_000 }),
+      1_000,
+    );
+  });
+
   it("does not come sooner for peers that are not planned or unreachable", () => {
     const peers = [peer("pending", false), peer("unreached")];
     assert.equal(next({ peers, sinceAction: 0 }), 30_000);
