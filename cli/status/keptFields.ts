@@ -24,6 +24,8 @@ const container = {
   image: true,
   ports,
   env: keepAgentVariables,
+  resources: true,
+  restartPolicy: true,
 } as const;
 
 /**
@@ -36,6 +38,7 @@ export const keptFields = {
     fields: {
       metadata: {
         ...keptMetadata,
+        generateName: true,
         labels: true,
         annotations: keepOwnAnnotations,
         ownerReferences,
@@ -48,6 +51,11 @@ export const keptFields = {
         hostNetwork: true,
         os: true,
         nodeSelector: true,
+        securityContext: true,
+        resources: true,
+        overhead: true,
+        activeDeadlineSeconds: true,
+        priorityClassName: true,
         volumes: { name: true, persistentVolumeClaim: { claimName: true } },
       },
       status: {
