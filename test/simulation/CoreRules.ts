@@ -11,10 +11,10 @@ export interface CoreRulesOptions {
 }
 
 /** Milliseconds between reading Core's peers and dialing, unless the process is paused. */
-const haste = 1_000;
+const dialWindow = 1_000;
 
 /** The network that Core last reported. */
-function saidNetwork(core: CoreModel): string | undefined {
+function reportedNetwork(core: CoreModel): string | undefined {
   return core.requests.findLast(({ target }) => target === "/info")?.passphrase;
 }
 
@@ -33,7 +33,7 @@ export class CoreRules {
     this.#options = options;
   }
 
-  /** Called before a connect request. `fresh`: whether the agent's picture is fresh. */
+  /** Called before a connect request. `fresh`: whether the agent's view is fresh. */
   connecting(who: string, core: CoreModel, own: ReadonlySet<string>, address: string, fresh: boolean): void {
     const { cores, rules, truth } = this.#options;
     const other = cores.get(address);
@@ -47,14 +47,14 @@ export class CoreRules {
   /** Called before a reload request. */
   reloading(who: string, core: CoreModel): void {
     const { rules, truth } = this.#options;
-    const looks = core.requests.filter(({ target }) => target === "/info").slice(-2);
-    if (looks.length < 2 || !looks.every(wasHealthy))
+    const checks = core.requests.filter(({ target }) => target === "/info").slice(-2);
+    if (checks.length < 2 || !checks.every(wasHealthy))
       rules.violated(`${who} has a Core reload that was not healthy twice`);
     const isStated =
       core.options.quorumMember !== false &&
       !truth.unnamed.has(core.address) &&
       !truth.labeledOnly.has(core.options.passphrase);
-    if (isStated && saidNetwork(core) !== core.options.passphrase)
+    if (isStated && reportedNetwork(core) !== core.options.passphrase)
       rules.violated(`${who} has a Core reload that is on another network`);
   }
 
@@ -62,17 +62,17 @@ export class CoreRules {
   #seemsSameNetwork(core: CoreModel, { passphrases }: CoreModel): boolean {
     const { passphrase } = core.options;
     const isByLabel = this.#options.truth.labeledOnly.has(passphrase) && passphrases.includes(passphrase);
-    return isByLabel || passphrases.includes(saidNetwork(core) ?? "");
+    return isByLabel || passphrases.includes(reportedNetwork(core) ?? "");
   }
 
   #checkConnected(who: string, core: CoreModel, address: string): void {
     const { network } = core.options;
     const dialed = network.pendingOf(core).filter(({ direction }) => direction === "outbound");
     const connection = [...network.connectionsOf(core), ...dialed].find((each) => each.address === address);
-    const looked = core.requests.findLast(({ target }) => target.startsWith("/peers"))?.at ?? -Infinity;
+    const checkedAt = core.requests.findLast(({ target }) => target.startsWith("/peers"))?.at ?? -Infinity;
     const now = core.options.clock.monotonic();
-    const before = connection !== undefined && shownSince(connection) <= looked;
-    if (before && now - looked <= haste)
+    const before = connection !== undefined && shownSince(connection) <= checkedAt;
+    if (before && now - checkedAt <= dialWindow)
       this.#options.rules.violated(`${who} dials ${address}, to which Core was connected when it was asked`);
   }
 }

@@ -12,7 +12,7 @@ const dropsWithin = 20_000;
 /** Milliseconds for which an agent drops no second dead connection of one node id. Other tenants can fake a move. */
 const deadPause = { own: 35_000, foreign: Infinity };
 
-/** In these milliseconds, an agent may make room for one pod twice in vain. "Many minutes" of backoff follow. */
+/** In these milliseconds, an agent may make room for one pod twice that did not help. "Many minutes" of backoff follow. */
 const flapWindow = 300_000;
 
 const mostInVain = 2;
@@ -20,7 +20,7 @@ const mostInVain = 2;
 /** Milliseconds after a drop within which the connection that it made room for must exist. */
 const helpsWithin = 10_000;
 
-/** Milliseconds after which a fresh picture certainly shows a pod. */
+/** Milliseconds after which a fresh view certainly shows a pod. */
 const surelySeen = 100_000;
 
 /** The outbound slots that stay with peers other than the cluster's validators. */
@@ -70,7 +70,7 @@ export class DropRules {
     return other.options.quorumMember !== false || own?.validator.namespace === others?.validator.namespace;
   }
 
-  /** True if the agent has made room in vain, and so may be backing off. */
+  /** True if the agent has made room that did not help, and so may be backing off. */
   triedInVain(agent: SimulatedAgent): boolean {
     return this.#attempts.get(agent)?.some(({ helped }) => !helped) === true;
   }
@@ -88,11 +88,11 @@ export class DropRules {
     if (core.database.bans.size > 0) violated("and bans it");
     if (dropPeers === "never") violated("with DROP_PEERS=never");
     // `/droppeer` takes a key, so it hits whichever connection has replaced the one that the agent saw.
-    const looked = core.requests.findLast(({ target }) => target.startsWith("/peers"))?.at ?? -Infinity;
-    if (connection.dead || connection.authenticatedAt >= looked || this.#isSuperseded(connection.other))
+    const checkedAt = core.requests.findLast(({ target }) => target.startsWith("/peers"))?.at ?? -Infinity;
+    if (connection.dead || connection.authenticatedAt >= checkedAt || this.#isSuperseded(connection.other))
       return;
     const objection =
-      dropPeers === "dead" ? "alive, with DROP_PEERS=dead" : this.#objection(agent, core, drop, looked);
+      dropPeers === "dead" ? "alive, with DROP_PEERS=dead" : this.#objection(agent, core, drop, checkedAt);
     if (objection !== undefined) violated(objection);
   }
 
@@ -124,7 +124,7 @@ export class DropRules {
   }
 
   /** Checks that dead connections go long before Core's own timeout. */
-  look(agent: SimulatedAgent, pod: ValidatorPod): void {
+  check(agent: SimulatedAgent, pod: ValidatorPod): void {
     const { cluster, rules, time } = this.#world;
     if (pod.dropPeers === "never" || time.now() - cluster.vanishedAt > surelySeen) return;
     const before = this.#dueSince.get(agent);
@@ -145,7 +145,7 @@ export class DropRules {
     agent: SimulatedAgent,
     core: CoreModel,
     { connection, kept }: RecordedDrop,
-    looked: number,
+    checkedAt: number,
   ): string | undefined {
     const { direction, other } = connection;
     if (other.options.quorumMember !== false) return "which is alive and in its quorum set";
@@ -154,7 +154,9 @@ export class DropRules {
     if (direction === "inbound") return "which takes no outbound slot";
     const validators = kept.filter(
       (each) =>
-        each.direction === "outbound" && each.authenticatedAt < looked && this.#isListed(agent, each.other),
+        each.direction === "outbound" &&
+        each.authenticatedAt < checkedAt &&
+        this.#isListed(agent, each.other),
     );
     const left = core.outboundSlots - validators.length - 1;
     return left < reservedSlots(core)

@@ -19,11 +19,11 @@ export interface StoredList extends KubeObject {
   readonly data?: Readonly<Record<string, string>>;
 }
 
-/** Milliseconds for which a picture may be published, plus request latency and clock drift. */
+/** Milliseconds for which a view may be published, plus request latency and clock drift. */
 const staleness = 100_000;
 
 /** A shrunken list is checked twice. The first check precedes the write by at least this many milliseconds. */
-const firstLook = 25_000;
+const firstCheck = 25_000;
 
 function peersOf(list: StoredList | undefined): readonly Peer[] | undefined {
   const parsed = readList(list?.data ?? {});
@@ -108,7 +108,7 @@ export class Rules {
     this.#lastPublished = after.data?.[configMapKeys.peersJson];
   }
 
-  /** Checks entries that disappeared from an agent's picture. The entries omit the network. */
+  /** Checks entries that disappeared from an agent's view. The entries omit the network. */
   unseen(who: string, clock: ProcessClock, added: readonly string[], removed: readonly string[]): void {
     const allowed = this.#allowed(clock);
     for (const entry of this.#truth.current)
@@ -191,7 +191,7 @@ export class Rules {
       this.violated(`${writer} lists nobody, and at no time was there nobody`);
   }
 
-  /** A learned name stays as long as its Core keeps its network, whoever leads and whether or not the Core runs. */
+  /** A learned name stays as long as its Core keeps its network, regardless of the leader and whether or not the Core runs. */
   #checkNames(writer: string, before: StoredList | undefined, peers: readonly Peer[]): void {
     if (before?.data?.[configMapKeys.peersJson] !== this.#lastPublished) return;
     const named = new Set(
@@ -207,7 +207,7 @@ export class Rules {
     }
   }
 
-  /** The allowed staleness of a process's picture, in milliseconds. */
+  /** The allowed staleness of a process's view, in milliseconds. */
   #allowed(clock: ProcessClock): number {
     return staleness + (clock.stoodStill(staleness) ? clock.lastPause : 0);
   }
@@ -223,12 +223,12 @@ export class Rules {
   #checkShrinking(writer: string, before: StoredList | undefined, peers: readonly Peer[]): void {
     const stored = peersOf(before)?.length;
     if (stored === undefined || peers.length * 2 >= stored) return;
-    if (this.#truth.fewest(2 * staleness, firstLook) * 2 >= stored)
+    if (this.#truth.fewest(2 * staleness, firstCheck) * 2 >= stored)
       this.violated(`${writer} went from ${stored} to ${peers.length} validators with no second look`);
   }
 }
 
-interface SightingsOptions {
+interface ObservedEntriesOptions {
   /** The observing process. */
   readonly who: string;
   readonly rules: Rules;
@@ -241,11 +241,11 @@ interface SightingsOptions {
  * pod, so it appears and disappears once. A process that sees it return has gone back in time. If the StellarNode also
  * changed, either order is valid, because StellarNodes and addresses may have independent watches.
  */
-export class Sightings {
-  readonly #options: SightingsOptions;
+export class ObservedEntries {
+  readonly #options: ObservedEntriesOptions;
   readonly #lost = new Set<string>();
 
-  constructor(options: SightingsOptions) {
+  constructor(options: ObservedEntriesOptions) {
     this.#options = options;
   }
 

@@ -350,8 +350,8 @@ export class SimulatedCluster {
   #glimpse(validator: Validator, onlyPod = false): void {
     if (validator.watches) return;
     const deletedAt = this.#nodeDeletedAt.get(`${validator.namespace}/${validator.name}`) ?? -Infinity;
-    for (const ip of lately(validator.addresses, this.#now()))
-      for (const network of lately(validator.networks, this.#now()))
+    for (const ip of recentValues(validator.addresses, this.#now()))
+      for (const network of recentValues(validator.networks, this.#now()))
         for (const name of new Set([
           ...(onlyPod ? [] : [this.#listedName(validator)]),
           ...(this.#now() - deletedAt <= skew ? [validator.name] : []),
@@ -397,7 +397,7 @@ function statedNetwork({ network, unnamed }: Validator): SimulatedNetwork {
 }
 
 /** The values that were current at any time in the last few minutes. */
-function lately<T>(all: readonly Dated<T>[], now: number): readonly T[] {
+function recentValues<T>(all: readonly Dated<T>[], now: number): readonly T[] {
   return all.filter((_one, index) => (all[index + 1]?.since ?? now) >= now - skew).map(({ value }) => value);
 }
 

@@ -32,9 +32,9 @@ export class SimulatedProcess {
   readonly line: ApiLine;
   readonly api: FaultyApi;
   readonly log: TraceLog;
-  /** True time of its first picture of the validators. */
-  picturedAt = Infinity;
-  /** The addresses that its picture has shown. */
+  /** True time of its first view of the validators. */
+  syncedAt = Infinity;
+  /** The addresses that its view has shown. */
   readonly seen = new Set<string>();
   /** True once it has logged a failed API request for validators. */
   hasFailed = false;

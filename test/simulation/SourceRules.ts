@@ -7,14 +7,14 @@ import type { Rules } from "./Rules.ts";
 import type { SimulatedAgent } from "./SimulatedAgent.ts";
 import type { ValidatorPod } from "./Validator.ts";
 
-/** Milliseconds within which the peers of a fresh picture must be planned (R1). A slow Core gets extra time. */
+/** Milliseconds within which the peers of a fresh view must be planned (R1). A slow Core gets extra time. */
 const planWithin = 5_000;
-/** Ages in seconds: a picture is certainly stale from the first, and certainly fresh up to the second. */
+/** Ages in seconds: a view is certainly stale from the first, and certainly fresh up to the second. */
 const [surelyStale, surelyFresh] = [75, 50];
-/** Milliseconds after a picture goes stale within which a newer list must be planned (R2). */
+/** Milliseconds after a view goes stale within which a newer list must be planned (R2). */
 const takesOverWithin = 30_000;
-/** Milliseconds that an agent waits for its first picture (R4). A process's clock may run 10% fast. */
-const firstPicture = 9_000;
+/** Milliseconds that an agent waits for its first view (R4). A process's clock may run 10% fast. */
+const firstView = 9_000;
 /**
  * Milliseconds after a swap or a start within which a healthy Core must be asked to reload (R6). An agent checks every
  * 30 s.
@@ -31,17 +31,17 @@ const epoch = Date.UTC(2026, 0, 1);
 /** The state kept about one agent between checks. */
 interface Observed {
   hash: string | null;
-  /** Hash of the peers in use. It reveals a picture that came and went between two checks. */
+  /** Hash of the peers in use. It reveals a view that came and went between two checks. */
   used: string | undefined;
   /** Its Core's latency. */
   latency: number;
-  /** Since when the picture has been fresh, with `hash`, `used` and `latency` unchanged. */
+  /** Since when the view has been fresh, with `hash`, `used` and `latency` unchanged. */
   freshSince: number;
   staleSince: number | undefined;
-  /** Since when it has had a picture, however old. */
-  picturedSince: number | undefined;
+  /** Since when it has had a view, however old. */
+  syncedSince: number | undefined;
   healthySince: number | undefined;
-  /** Since when it has used a list that is older than its picture's proof. */
+  /** Since when it has used a list that is older than its view's proof. */
   outdatedSince: number | undefined;
 }
 
@@ -52,7 +52,7 @@ interface Reload {
   readonly heard: boolean;
 }
 
-/** Invariants for the choice of peer source: the picture, the mounted list or the last picture. */
+/** Invariants for the choice of peer source: the view, the mounted list or the last view. */
 export class SourceRules {
   readonly #rules: Rules;
   readonly #now: () => number;
@@ -66,11 +66,11 @@ export class SourceRules {
   }
 
   /** Checks the invariants that must hold at all times. */
-  look(agent: SimulatedAgent, pod: ValidatorPod): void {
+  check(agent: SimulatedAgent, pod: ValidatorPod): void {
     const status = agent.status();
     const observed = this.#observe(agent, pod, status);
     if (agent.process.clock.stoodStill(recovery)) return;
-    this.#checkPicture(agent, pod, status, observed);
+    this.#checkView(agent, pod, status, observed);
     this.#checkFile(agent, pod, status, observed);
     this.#checkReload(agent, pod, status, observed);
   }
@@ -79,7 +79,7 @@ export class SourceRules {
   dialing(agent: SimulatedAgent, pod: ValidatorPod, address: string, known: boolean): void {
     const { name } = agent.process;
     const { ageSeconds } = agent.status().discovery;
-    const waited = this.#now() - agent.process.startedAt >= firstPicture || agent.process.hasFailed;
+    const waited = this.#now() - agent.process.startedAt >= firstView || agent.process.hasFailed;
     if (ageSeconds === null) {
       if (!waited) this.#rules.violated(`${name} dials ${address} while it waits for a first picture`);
       return;
@@ -114,7 +114,7 @@ export class SourceRules {
       latency: pod.coreLatency,
       freshSince: now,
       staleSince: undefined,
-      picturedSince: undefined,
+      syncedSince: undefined,
       healthySince: undefined,
       outdatedSince: undefined,
     };
@@ -127,14 +127,14 @@ export class SourceRules {
     if (!isSame || !isFresh) Object.assign(observed, { hash, used, latency, freshSince: now });
     const isStale = ageSeconds !== null && ageSeconds >= surelyStale;
     observed.staleSince = isStale ? (observed.staleSince ?? now) : undefined;
-    if (ageSeconds !== null) observed.picturedSince ??= now;
+    if (ageSeconds !== null) observed.syncedSince ??= now;
     const isHealthy = apply.core.verdict === "healthy";
     observed.healthySince = isHealthy ? (observed.healthySince ?? now) : undefined;
     return observed;
   }
 
   /** Checks R1 for an agent whose Core responds. */
-  #checkPicture(agent: SimulatedAgent, pod: ValidatorPod, status: AgentStatus, observed: Observed): void {
+  #checkView(agent: SimulatedAgent, pod: ValidatorPod, status: AgentStatus, observed: Observed): void {
     const { apply, discovery, peers } = status;
     const { ageSeconds, hash } = discovery;
     const allowed = planWithin + slack + 4 * pod.coreLatency;
@@ -145,12 +145,12 @@ export class SourceRules {
       this.#rules.violated(`${agent.process.name} does not plan what it sees, but the ${peers.source}`);
   }
 
-  /** Checks R2 and part of R3: an agent must not use a list that was mounted before its picture was last proven. */
+  /** Checks R2 and part of R3: an agent must not use a list that was mounted before its view was last proven. */
   #checkFile(agent: SimulatedAgent, pod: ValidatorPod, status: AgentStatus, observed: Observed): void {
     const { discovery, file, peers } = status;
     const { ageSeconds } = discovery;
     const isPublished = file.revision !== "0.0";
-    const since = Math.max(pod.mountedAt, observed.picturedSince ?? Infinity);
+    const since = Math.max(pod.mountedAt, observed.syncedSince ?? Infinity);
     const hadTime = this.#now() - since > planWithin + 4 * pod.coreLatency;
     if (peers.source === "file" && !isPublished && hadTime)
       this.#rules.violated(`${agent.process.name} plans a list that nobody has published`);

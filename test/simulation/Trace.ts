@@ -26,10 +26,10 @@ export class Trace {
   shortened(): readonly string[] {
     const last = this.lines.slice(-shownLines);
     const before = this.lines.slice(0, -shownLines);
-    const telling = before.filter((line) => / (world|violation): | wrote /.test(line));
-    const dropped = before.length - telling.length;
+    const keyLines = before.filter((line) => / (world|violation): | wrote /.test(line));
+    const dropped = before.length - keyLines.length;
     const gap = dropped > 0 ? [`   … ${dropped} more lines`] : [];
-    return [...telling.slice(-2 * shownLines), ...gap, ...last];
+    return [...keyLines.slice(-2 * shownLines), ...gap, ...last];
   }
 }
 

@@ -43,7 +43,7 @@ export interface Validator {
   readonly name: string;
   /** True for a watcher: it is not a validator and is never listed, but its Core has an agent. */
   readonly watches: boolean;
-  /** True if no StellarNode stands for it: only its pod's label makes it a validator. */
+  /** True if no StellarNode represents it: only its pod's label makes it a validator. */
   bare: boolean;
   /** True if it is bare, and no label names its network either. */
   readonly unnamed: boolean;

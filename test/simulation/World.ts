@@ -8,7 +8,7 @@ import { CoreRules } from "./CoreRules.ts";
 import { DropRules } from "./DropRules.ts";
 import { Peering } from "./Peering.ts";
 import { ProcessClock } from "../lab/simulated/ProcessClock.ts";
-import { Rules, Sightings } from "./Rules.ts";
+import { Rules, ObservedEntries } from "./Rules.ts";
 import { SeededRandom } from "../lab/simulated/SeededRandom.ts";
 import { peersObjects } from "../lab/peersObjects.ts";
 import { SimulatedAgent } from "./SimulatedAgent.ts";
@@ -36,7 +36,7 @@ export interface Fault {
 
 const hour = 3_600_000;
 
-/** Fault durations in milliseconds. Occasionally a fault lasts longer than any picture is valid. */
+/** Fault durations in milliseconds. Occasionally a fault lasts longer than any view is valid. */
 const lengths = [500, 60_000] as const;
 
 const longest = 150_000;
@@ -238,7 +238,7 @@ export class World {
           trace.add(name, `wrote the Lease: ${spec?.holderIdentity || "nobody"}, ${spec?.leaseTransitions}`);
       },
     });
-    const sightings = new Sightings({ who: name, rules, altered: cluster.altered });
+    const observedEntries = new ObservedEntries({ who: name, rules, altered: cluster.altered });
     const process = new SimulatedProcess({
       name,
       time,
@@ -252,14 +252,14 @@ export class World {
         if (event === "discovery.changed") {
           const { added, removed } = fields as Readonly<Record<"added" | "removed", readonly string[]>>;
           if (!this.#isOutdated(process)) rules.unseen(name, process.clock, added, removed);
-          sightings.changed(added, removed);
+          observedEntries.changed(added, removed);
           for (const entry of added) process.seen.add(addressOf(entry));
         }
         if (event === "core.drop" && fields["reason"] === "room") {
           const pod = cluster.running().find((each) => each.pod.agent?.process === process)?.pod;
           if (pod) this.dropRules.madeRoom(pod, String(fields["peer"]));
         }
-        if (event === "discovery.synced") process.picturedAt = time.now();
+        if (event === "discovery.synced") process.syncedAt = time.now();
         if (event === "discovery.failed") process.hasFailed = true;
       },
       onCrash: (error) => {
@@ -270,7 +270,7 @@ export class World {
     return process;
   }
 
-  /** A watch that resumes after a long failure passes through old states: the agent says that its picture is old. */
+  /** A watch that resumes after a long failure passes through old states: the agent says that its view is old. */
   #isOutdated(process: SimulatedProcess): boolean {
     const agent = this.agents().find((each) => each.process === process);
     return (agent?.status().discovery.ageSeconds ?? 0) * 1_000 >= freshFor;
@@ -324,7 +324,7 @@ export class World {
     const { ageSeconds } = agent.status().discovery;
     // The agent decided on this dial at its last `/info` request.
     const decided = pod.core.requests.findLast(({ target }) => target === "/info")?.at ?? 0;
-    const fresh = ageSeconds !== null && ageSeconds < 50 && agent.process.picturedAt < decided;
+    const fresh = ageSeconds !== null && ageSeconds < 50 && agent.process.syncedAt < decided;
     this.trace.add(agent.process.name, `dials ${address}`);
     this.#coreRules.connecting(agent.process.name, pod.core, own, address, fresh);
     this.sourceRules.dialing(agent, pod, address, this.#cores.has(address));

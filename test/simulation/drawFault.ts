@@ -10,7 +10,7 @@ type Draw = (world: World) => Fault | undefined;
 const kinds: readonly (readonly [number, Draw])[] = [
   [8, processFaults.weather],
   [2, processFaults.outage],
-  [0.5, processFaults.blindness],
+  [0.5, processFaults.resourceOutage],
   [2, processFaults.expiry],
   [4, processFaults.pause],
   [3, processFaults.kill],

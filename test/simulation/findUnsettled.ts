@@ -77,7 +77,7 @@ function unnamedEntries(world: World, peers: readonly Peer[]): readonly string[]
 }
 
 /** The list was edited, and no agent is left to restore it: copies stay as they were. */
-function isForsaken(world: World, { data = {}, metadata }: ConfigMap): boolean {
+function isAbandoned(world: World, { data = {}, metadata }: ConfigMap): boolean {
   if (world.agents().length > 0) return false;
   const hash = hashPeers(data[configMapKeys.peersJson] ?? "");
   return (
@@ -87,7 +87,7 @@ function isForsaken(world: World, { data = {}, metadata }: ConfigMap): boolean {
 }
 
 async function unsettledCopies(world: World, list: ConfigMap | undefined): Promise<readonly string[]> {
-  if (list && isForsaken(world, list)) return [];
+  if (list && isAbandoned(world, list)) return [];
   const found: string[] = [];
   for (const namespace of world.cluster.namespaces) {
     const copy = await world.read<ConfigMap>(namespace);

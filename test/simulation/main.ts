@@ -24,7 +24,7 @@ interface Options extends WorkerRun {
 /** Milliseconds between two lines of progress. */
 const progressPeriod = 10_000;
 
-function tell({ seed, violations, shortened }: Failure): void {
+function printFailure({ seed, violations, shortened }: Failure): void {
   console.log(`\nseed ${seed}:`);
   for (const violation of violations.slice(0, 10)) console.log(`  ${violation}`);
   console.log(`  repeat it with: npm run simulate -- --first ${seed} --seeds 1 --trace`);
@@ -52,7 +52,7 @@ class Total {
     this.#simulated += simulated;
     for (const failure of failures) {
       this.failures += 1;
-      if (this.failures <= this.#options.failures) tell(failure);
+      if (this.failures <= this.#options.failures) printFailure(failure);
     }
   }
 

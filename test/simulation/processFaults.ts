@@ -48,18 +48,18 @@ export const processFaults = {
   },
 
   /**
-   * All agents lose read access to one resource for longer than a picture is valid. Everything else works. A pod moves
-   * at the start. At the end the list is edited, which may prompt the leader to publish its stale picture.
+   * All agents lose read access to one resource for longer than a view is valid. Everything else works. A pod moves
+   * at the start. At the end the list is edited, which may prompt the leader to publish its stale view.
    */
-  blindness: (world: World): Fault => {
+  resourceOutage: (world: World): Fault => {
     const { random, time } = world;
     const lines = world.agents().map(({ process }) => process.line);
     const only = random.pick(["StellarNode", "EndpointSlice"]);
     const weather: Weather = { ...fairWeather, partition: random.pick(["refused", "hung"]), only };
-    let blind = true;
+    let isFailing = true;
     const meanwhile = (milliseconds: number, draw: (world: World) => Fault | undefined): void =>
       void time.after(milliseconds, () => {
-        if (blind && !world.calm) void world.befall(draw(world));
+        if (isFailing && !world.calm) void world.befall(draw(world));
       });
     return {
       what: `no agent can read ${only} objects: ${weather.partition}`,
@@ -71,7 +71,7 @@ export const processFaults = {
       longest: 300_000,
       needs: 151_000,
       end: () => {
-        blind = false;
+        isFailing = false;
         lines.forEach((line) => (line.weather = fairWeather));
       },
     };

@@ -15,19 +15,19 @@ test("the same seed gives the same trace, byte for byte", async () => {
 });
 
 test(`all that must hold does, in ${seeds} worlds`, async (context) => {
-  const told: Progress[] = [];
+  const reported: Progress[] = [];
   await runWorkers({ first: 1, seeds, workers: availableParallelism() }, (progress) => {
-    told.push(progress);
+    reported.push(progress);
     return progress.failures.length === 0;
   });
-  for (const { seed, shortened, violations } of told.flatMap(({ failures }) => failures))
+  for (const { seed, shortened, violations } of reported.flatMap(({ failures }) => failures))
     assert.fail(
       `seed ${seed}: ${violations.join("; ")}\nrepeat it with: npm run simulate -- --first ${seed} --seeds 1 --trace\n` +
         shortened.join("\n"),
     );
-  const faults = told.reduce((sum, progress) => sum + progress.faults, 0);
-  const simulated = told.reduce((sum, progress) => sum + progress.simulated, 0);
+  const faults = reported.reduce((sum, progress) => sum + progress.faults, 0);
+  const simulated = reported.reduce((sum, progress) => sum + progress.simulated, 0);
   const hours = (simulated / 3_600_000).toFixed(1);
-  assert.equal(told.length, seeds);
+  assert.equal(reported.length, seeds);
   context.diagnostic(`${faults} faults in ${hours} simulated hours`);
 });

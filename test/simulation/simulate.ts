@@ -37,16 +37,16 @@ class Watcher {
       for (const { pod } of this.#world.cluster.running()) {
         const { agent } = pod;
         if (!agent?.process.active) continue;
-        this.#look(agent);
-        this.#world.sourceRules.look(agent, pod);
-        this.#world.dropRules.look(agent, pod);
+        this.#check(agent);
+        this.#world.sourceRules.check(agent, pod);
+        this.#world.dropRules.check(agent, pod);
       }
       if (this.#world.time.now() % callPeriod === 0) this.#world.peering.callIn();
       this.start();
     });
   }
 
-  #look({ agent, process }: SimulatedAgent): void {
+  #check({ agent, process }: SimulatedAgent): void {
     if (process.clock.stoodStill(catchingUp)) return;
     for (const heartbeat of agent.heartbeats)
       if (heartbeat.overdue() > 0)
@@ -74,7 +74,7 @@ const beginning = 15_000;
 const recovery = 60_000;
 
 /** Recovery time after the second check of a list that lost more than half of its validators. */
-const afterSecondLook = 15_000;
+const afterSecondCheck = 15_000;
 
 /** Recovery time after a Core has caught up from an archive or given up a dead socket. Its agent checks it every 30 s. */
 const afterCatchUp = 40_000;
@@ -112,8 +112,8 @@ export async function simulate(seed: number): Promise<Outcome> {
   for (const process of world.processes()) process.kill();
   const { violations, publications } = rules;
   const digest = trace.digest();
-  const told = { trace: trace.lines, shortened: violations.length > 0 ? trace.shortened() : [] };
-  return { seed, violations, ...told, digest, faults, publications, duration: time.now() };
+  const reported = { trace: trace.lines, shortened: violations.length > 0 ? trace.shortened() : [] };
+  return { seed, violations, ...reported, digest, faults, publications, duration: time.now() };
 }
 
 /**
@@ -130,15 +130,15 @@ async function recover(world: World, until: number): Promise<void> {
     if (rules.publications > publications)
       end = Math.max(end, Math.min(until + longestWait, time.now() + delivery));
     const left = end - time.now();
-    if (left < afterSecondLook && isHeldBack(world)) end = time.now() + afterSecondLook;
+    if (left < afterSecondCheck && isHeldBack(world)) end = time.now() + afterSecondCheck;
     const catchesUp = cluster.validators.some(({ pod }) => pod?.core.tracking?.catchUp !== undefined);
     if (catchesUp || holdsDeadSocket(world)) end = Math.max(end, time.now() + afterCatchUp);
     if (left <= step && (isUnreached(world) || isSearching(world)))
       end = Math.max(end, Math.min(dialedAgain, time.now() + 5 * step));
     if (left <= step && isRegrouping(world))
       end = Math.max(end, Math.min(until + longestWait, time.now() + 5 * step));
-    if (left < afterSecondLook && missesCrd(world))
-      end = Math.max(end, Math.min(until + crdGone, time.now() + afterSecondLook));
+    if (left < afterSecondCheck && missesCrd(world))
+      end = Math.max(end, Math.min(until + crdGone, time.now() + afterSecondCheck));
     if (left <= step && (await isProtected(world)))
       end = Math.max(end, Math.min(until + protection, time.now() + 5 * step));
   }
