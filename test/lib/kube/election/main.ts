@@ -2,10 +2,10 @@
  * Runs a candidate in its own process, for tests that pause or kill it: `node main.ts NAMESPACE IDENTITY`, with
  * KUBECONFIG. Prints `leads EPOCH` when it leads, and `ended` when its work is aborted.
  */
-import { HttpKubeApi } from "../../../lib/kube/http/HttpKubeApi.ts";
-import { loadKubeConnection } from "../../../lib/kube/loadKubeConnection.ts";
-import { systemClock as clock } from "../../../lib/runtime/Clock.ts";
-import { Candidate } from "../../lab/scenes/Candidate.ts";
+import { HttpKubeApi } from "../../../../lib/kube/http/HttpKubeApi.ts";
+import { loadKubeConnection } from "../../../../lib/kube/loadKubeConnection.ts";
+import { systemClock as clock } from "../../../../lib/runtime/Clock.ts";
+import { Candidate } from "../../../lab/scenes/Candidate.ts";
 
 const [namespace = "", identity = ""] = process.argv.slice(2);
 const connection = loadKubeConnection({ clock, kubeconfig: process.env["KUBECONFIG"] });
