@@ -10,6 +10,8 @@ import type { NetworkAnswer, NetworkProbes } from "../core/NetworkProbes.ts";
 import type { PeerView } from "../PeerView.ts";
 import type { StoredDocument } from "./readStoredDocument.ts";
 
+type Stored = Pick<StoredDocument, "data" | "foreign">;
+
 /** The names that networkOf gives private networks. */
 const hashedName = /^custom-[0-9a-f]{16}$/;
 
@@ -19,7 +21,7 @@ function keyOf({ cluster = "", name, namespace, peerString }: Peer): string {
 }
 
 /** The names in the stored list that a Core's answer could have given. An edited list proves nothing. */
-function storedNames({ data, foreign }: StoredDocument): ReadonlyMap<string, string> {
+function storedNames({ data, foreign }: Stored): ReadonlyMap<string, string> {
   const parsed = foreign ? undefined : parsePeerDocument(data);
   const listed = parsed?.ok === true ? parsed.document.peers : [];
   const named = listed.filter(({ network }) => knownPassphrases.has(network) || hashedName.test(network));
@@ -42,20 +44,25 @@ function decideName(before: string, answer: NetworkAnswer | undefined, tried: re
  * A private network therefore stays unnamed until one of its validators leads. Passphrases are never published.
  */
 export class NetworkNames {
-  readonly #probes: NetworkProbes;
+  readonly #probes: Pick<NetworkProbes, "get" | "want">;
   #names: ReadonlyMap<string, string> = new Map();
 
-  constructor(probes: NetworkProbes) {
+  constructor(probes: Pick<NetworkProbes, "get" | "want">) {
     this.#probes = probes;
   }
 
   /** The view's peers with the names that are known. `own`: the passphrase of this agent's Core. */
-  name({ peers, podAddresses }: PeerView, stored: StoredDocument, own: string | undefined): readonly Peer[] {
+  name(
+    { peers, podAddresses }: Pick<PeerView, "peers" | "podAddresses">,
+    stored: Stored,
+    own: string | undefined,
+  ): readonly Peer[] {
     const unknown = new Map(peers.filter(hasUnknownNetwork).map((peer) => [peer, keyOf(peer)]));
     const passphrases = [...new Set([...(own === undefined ? [] : [own]), ...knownPassphrases.values()])];
     const tried = passphrases.map(networkOf);
-    const isAnyNew = [...unknown.values()].some((key) => !this.#names.has(key));
-    const before = isAnyNew ? new Map([...storedNames(stored), ...this.#names]) : this.#names;
+    // The stored list may gain a name at any time, because a write of an earlier term can arrive late.
+    const isAnyUnnamed = [...unknown.values()].some((key) => !this.#names.has(key));
+    const before = isAnyUnnamed ? new Map([...storedNames(stored), ...this.#names]) : this.#names;
     // An answer is valid only for the passphrases that were tried.
     const questionOf = (key: string): string => `${key} ${tried[0]}`;
     this.#probes.want(
@@ -67,8 +74,10 @@ export class NetworkNames {
       ),
     );
     const names = new Map<string, string>();
-    for (const key of unknown.values())
-      names.set(key, decideName(before.get(key) ?? unknownNetwork, this.#probes.get(questionOf(key)), tried));
+    for (const key of unknown.values()) {
+      const name = decideName(before.get(key) ?? unknownNetwork, this.#probes.get(questionOf(key)), tried);
+      if (name !== unknownNetwork) names.set(key, name);
+    }
     this.#names = names;
     if (unknown.size === 0) return peers;
     return peers.map((peer) => {
