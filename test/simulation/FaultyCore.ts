@@ -18,6 +18,8 @@ interface FaultyCoreOptions {
   /** Called before each mutating request. */
   readonly onConnect: (address: string) => void;
   readonly onReload: () => void;
+  /** Called when Core tells its quorum set. */
+  readonly onQuorumSet: (keys: ReadonlySet<string>) => void;
 }
 
 /** A process's connection to its Core. Requests and responses take time; a hung request lasts until the deadline. */
@@ -48,7 +50,11 @@ export class FaultyCore implements CoreApi {
   }
 
   quorumSet(signal: AbortSignal): Promise<CoreResult<ReadonlySet<string>>> {
-    return this.#call(signal, () => this.#options.core.quorumSet(signal));
+    return this.#call(signal, async () => {
+      const answer = await this.#options.core.quorumSet(signal);
+      if (answer.ok) this.#options.onQuorumSet(answer.value);
+      return answer;
+    });
   }
 
   refusedOutbound(signal: AbortSignal): Promise<CoreResult<number>> {

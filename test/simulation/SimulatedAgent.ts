@@ -56,6 +56,8 @@ export class SimulatedAgent {
   /** NAMESPACE/POD/UID. */
   readonly identity: string;
   readonly agent: Agent;
+  /** The quorum set that the agent last read, and the start of the Core that told it. */
+  quorumSet: { readonly keys: ReadonlySet<string>; readonly startedOn: string } | undefined;
 
   constructor(options: SimulatedAgentOptions) {
     const { onConnect, onReload, pod, probe, process, random } = options;
@@ -69,6 +71,7 @@ export class SimulatedAgent {
       latency: () => pod.coreLatency,
       onConnect: (address) => onConnect(this, address),
       onReload: () => onReload(this),
+      onQuorumSet: (keys) => (this.quorumSet = { keys, startedOn: pod.core.startedOn }),
     });
     this.agent = new Agent({
       settings: settingsOf(options),

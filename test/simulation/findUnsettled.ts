@@ -61,18 +61,25 @@ function unsettledList(world: World, list: ConfigMap | undefined): readonly stri
   const listed = parsed.document.peers.map((peer) => world.cluster.truth.shownAs(peer)).sort();
   const shown = [...world.cluster.truth.current].sort();
   return isDeepStrictEqual(listed, shown)
-    ? unnamedEntries(world, parsed.document.peers)
+    ? misnamedEntries(world, parsed.document.peers).map(
+        ({ peer, core }) =>
+          `the list has ${peer.name} on "${peer.network}", not on ${networkOf(core.passphrase)}`,
+      )
     : [`the list is ${listed.join()}, the API shows ${shown.join()}`];
 }
 
 /** The list must name the public networks and the leader's own. */
-function unnamedEntries(world: World, peers: readonly Peer[]): readonly string[] {
+export function misnamedEntries(
+  world: World,
+  peers: readonly Peer[],
+): readonly { readonly peer: Peer; readonly core: CoreModel }[] {
   const leader = world.cluster.running().find(({ pod }) => pod.agent?.status().leadership.role === "leading");
   const known = new Set([...knownPassphrases.values(), leader?.pod.core.passphrase]);
-  return peers.flatMap(({ name, network, peerString }) => {
-    const passphrase = world.cluster.truth.unnamed.get(peerString)?.passphrase;
-    const isWrong = passphrase !== undefined && known.has(passphrase) && network !== networkOf(passphrase);
-    return isWrong ? `the list has ${name} on "${network}", not on ${networkOf(passphrase)}` : [];
+  return peers.flatMap((peer) => {
+    const core = world.cluster.truth.unnamed.get(peer.peerString);
+    return core && known.has(core.passphrase) && peer.network !== networkOf(core.passphrase)
+      ? { peer, core }
+      : [];
   });
 }
 

@@ -16,11 +16,28 @@ function accepts(core: CoreModel, other: CoreModel, direction: FakeConnection["d
   return isFree || connections.some(({ address, other: { key } }) => !core.prefers({ address, key }));
 }
 
+/**
+ * True for a validator of another namespace that joined the quorum set after the agent read it. A simulated quorum set
+ * follows the fleet. A real one changes only with a restart of Core, so the agent reads it once for each start.
+ */
+function joinedLater({ cluster }: World, { agent, core }: ValidatorPod, other: CoreModel): boolean {
+  const namespaceOf = (each: CoreModel): string | undefined =>
+    cluster.validators.find(({ pod }) => pod?.core === each)?.namespace;
+  const read = agent?.quorumSet;
+  return (
+    read?.startedOn === core.startedOn &&
+    !read.keys.has(other.key) &&
+    namespaceOf(core) !== namespaceOf(other)
+  );
+}
+
 /** True if the pod's agent may drop a public peer for `other`, and that would help. */
-function mayMakeRoom({ dropRules, peering }: World, pod: ValidatorPod, other: CoreModel): boolean {
+function mayMakeRoom(world: World, pod: ValidatorPod, other: CoreModel): boolean {
+  const { dropRules, peering } = world;
   const { agent, core, dropPeers } = pod;
   if (dropPeers !== "auto" || core.options.preferredOnly === true) return false;
   if (!dropRules.isValidator(other) || !dropRules.isEntitled(core, other)) return false;
+  if (joinedLater(world, pod, other)) return false;
   const others = taken(core, "outbound").filter(
     (each) => !dropRules.isValidator(each.other) && !peering.isStatic(each.other),
   );

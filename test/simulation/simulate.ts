@@ -1,5 +1,6 @@
 import { defaultElectionTiming } from "../../lib/kube/election/electionTiming.ts";
 import type { Lease } from "../../lib/kube/election/Lease.ts";
+import type { ConfigMap } from "../../lib/kube/KubeObject.ts";
 import { peersObjects } from "../lab/peersObjects.ts";
 import { coreFaults } from "./coreFaults.ts";
 import { drawFault } from "./drawFault.ts";
@@ -8,9 +9,11 @@ import {
   findUnsettled,
   hasOutdatedVerdict,
   lastConnectedAt,
+  misnamedEntries,
   missingConnections,
   openPeers,
 } from "./findUnsettled.ts";
+import { readList } from "./readList.ts";
 import type { SimulatedAgent } from "./SimulatedAgent.ts";
 import { protection } from "./storedFaults.ts";
 import { fairWeather } from "../lab/simulated/Weather.ts";
@@ -82,6 +85,15 @@ const afterCatchUp = 40_000;
 /** Further recovery time for agents to conclude that the StellarNode CRD is gone, and to act on it. */
 const crdGone = 90_000;
 
+/** Time for an agent that has given up on the CRD to renew its view, and to ask the Cores in it for their networks. */
+const afterCrdGone = 30_000;
+
+/**
+ * Further time for the leader to name a network. It tries up to four passphrases, and each refusal takes 10 s. It asks
+ * a Core that has answered again within ten minutes, so a change of passphrase may take that much longer.
+ */
+const naming = { first: 45_000, changed: 690_000 };
+
 /** Time for the copies and the kubelets to bring a list that was written late. */
 const delivery = 8_000;
 
@@ -124,8 +136,10 @@ export async function simulate(seed: number): Promise<Outcome> {
 async function recover(world: World, until: number): Promise<void> {
   const { cluster, rules, time } = world;
   const dialedAgain = 2 * until - recovery - beginning;
+  let namedBy: number | undefined;
   for (let end = until; time.now() < end;) {
     const { publications } = rules;
+    const missing = missingPairs(world);
     await time.runUntil(Math.min(end, time.now() + step));
     if (rules.publications > publications)
       end = Math.max(end, Math.min(until + longestWait, time.now() + delivery));
@@ -137,11 +151,33 @@ async function recover(world: World, until: number): Promise<void> {
       end = Math.max(end, Math.min(dialedAgain, time.now() + 5 * step));
     if (left <= step && isRegrouping(world))
       end = Math.max(end, Math.min(until + longestWait, time.now() + 5 * step));
-    if (left < afterSecondCheck && missesCrd(world))
-      end = Math.max(end, Math.min(until + crdGone, time.now() + afterSecondCheck));
+    if (missingPairs(world).some((pair) => !missing.includes(pair)))
+      end = Math.max(end, Math.min(until + longestWait, time.now() + afterCatchUp));
+    if (left < afterCrdGone && missesCrd(world))
+      end = Math.max(end, Math.min(until + crdGone, time.now() + afterCrdGone));
+    const toName = left <= step ? await timeToName(world) : 0;
+    if (toName > 0) {
+      namedBy ??= time.now() + toName;
+      end = Math.max(end, Math.min(namedBy, time.now() + 5 * step));
+    }
     if (left <= step && (await isProtected(world)))
       end = Math.max(end, Math.min(until + protection, time.now() + 5 * step));
   }
+}
+
+/** Core may end a connection at any time, as for a preferred peer. Its agent sees that at its next check. */
+function missingPairs(world: World): readonly string[] {
+  return missingConnections(world).map(({ from, to }) => `${from.validator.name} ${to.validator.name}`);
+}
+
+/** The milliseconds that the leader may need to correct the names of networks in the list; 0 if they are right. */
+async function timeToName(world: World): Promise<number> {
+  const list = readList((await world.read<ConfigMap>(peersObjects.configMap.namespace))?.data ?? {});
+  const misnamed = list.ok ? misnamedEntries(world, list.document.peers) : [];
+  return Math.max(
+    0,
+    ...misnamed.map(({ core }) => (core.passphrases.length > 1 ? naming.changed : naming.first)),
+  );
 }
 
 /** True while the Lease has an edited duration. The next holder restores the default. */
