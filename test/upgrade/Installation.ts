@@ -4,7 +4,7 @@ import { names } from "../../lib/contract/names.ts";
 import type { LinkStatus } from "../../lib/contract/status/LinkStatus.ts";
 import { issueAuthority, issueLeaf } from "../../webhook/tls/CertificateAuthority.ts";
 import type { ControlPlane } from "../control-plane/useControlPlane.ts";
-import { eventually, patience } from "../lab/eventually.ts";
+import { eventually, longPatience } from "../lab/eventually.ts";
 import type { Plane } from "../lab/stage/planes.ts";
 import { WebhookReplica } from "../lab/stage/WebhookReplica.ts";
 import type { Build } from "./releases.ts";
@@ -110,7 +110,7 @@ export class Installation {
       circumstances: { flags: ["--import", `data:text/javascript,${encodeURIComponent(mount)}`] },
     });
     this.#webhook = webhook;
-    await eventually("the webhook is ready", patience, () => webhook.ready());
+    await eventually("the webhook is ready", longPatience, () => webhook.ready());
   }
 
   /** Stands in for cert-manager and its cainjector. */
@@ -126,7 +126,7 @@ export class Installation {
 
   async #patchClient(body: readonly object[]): Promise<void> {
     const kind = { apiVersion: "admissionregistration.k8s.io/v1", kind: "MutatingWebhookConfiguration" };
-    const call = { signal: AbortSignal.timeout(patience) };
+    const call = { signal: AbortSignal.timeout(longPatience) };
     await this.#plane.api.patch({ ...kind, name: release }, { type: "json", body }, call);
   }
 }

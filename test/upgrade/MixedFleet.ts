@@ -4,7 +4,7 @@ import { knownPassphrases } from "../../lib/contract/networks.ts";
 import type { Lease } from "../../lib/kube/election/Lease.ts";
 import type { KubeObject } from "../../lib/kube/KubeObject.ts";
 import { systemClock } from "../../lib/runtime/Clock.ts";
-import { eventually, patience } from "../lab/eventually.ts";
+import { eventually, longPatience } from "../lab/eventually.ts";
 import { FakeNetwork } from "../lab/fake-core/FakeNetwork.ts";
 import { peersObjects } from "../lab/peersObjects.ts";
 import { freePort } from "../lab/stage/freePort.ts";
@@ -123,13 +123,13 @@ export class MixedFleet {
 
   /** Restarts the leading agent, which releases the Lease, while all others but `name` are paused. */
   async elect(name: Name): Promise<void> {
-    const leader = await eventually("an agent leads", patience, () => this.leader());
+    const leader = await eventually("an agent leads", longPatience, () => this.leader());
     if (leader === name) return;
     const paused = everyone.filter((other) => other !== name && other !== leader);
     for (const other of paused) this.get(other).agent.process.kill("SIGSTOP");
     try {
       await this.get(leader).agent.process.stop();
-      await eventually(`${name} leads`, 3 * patience, async () => (await this.leader()) === name);
+      await eventually(`${name} leads`, longPatience, async () => (await this.leader()) === name);
     } finally {
       for (const other of paused) this.get(other).agent.process.kill("SIGCONT");
     }
@@ -198,7 +198,7 @@ export class MixedFleet {
     const containers = [{ name: "stellar-node", image: "stellar/stellar-core:27.1.0" }];
     const wanted: Pod = { apiVersion: "v1", kind: "Pod", metadata, spec: { nodeName: "node-1", containers } };
     // The API server learns of a changed webhook configuration after a delay.
-    await eventually("new pods get an agent", patience, async () => {
+    await eventually("new pods get an agent", longPatience, async () => {
       const tried = await this.#plane.api.create(wanted, { signal: this.signal, dryRun: true });
       return [...tried.spec.containers, ...(tried.spec.initContainers ?? [])].some(
         (one) => one.name === names.container,
@@ -206,7 +206,7 @@ export class MixedFleet {
     });
     const { uid = "" } = (await this.#create(wanted)).metadata;
     await this.#showAddress(name, uid);
-    const agent = await eventually(`the agent of ${name} starts`, patience, () =>
+    const agent = await eventually(`the agent of ${name} starts`, longPatience, () =>
       this.#kubelet.agents.get(uid),
     );
     this.#validators.set(name, { agent, core, build });

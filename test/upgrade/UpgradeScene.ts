@@ -15,7 +15,7 @@ import { systemClock } from "../../lib/runtime/Clock.ts";
 import { isCanonical } from "../../webhook/provision/plan/list/listIntegrity.ts";
 import { RecordedTerminal } from "../lab/RecordedTerminal.ts";
 import { type ControlPlane, useControlPlane } from "../control-plane/useControlPlane.ts";
-import { eventually, patience } from "../lab/eventually.ts";
+import { eventually, longPatience } from "../lab/eventually.ts";
 import { peersObjects } from "../lab/peersObjects.ts";
 import { RealPlane } from "../lab/stage/planes.ts";
 import { Installation, release } from "./Installation.ts";
@@ -23,7 +23,7 @@ import { everyone, MixedFleet, namespace, validators } from "./MixedFleet.ts";
 
 /** Retries an assertion, with pauses that leave the processor to the programs under test. */
 export async function holds(what: string, assertion: () => Promise<void>): Promise<void> {
-  await eventually(what, 3 * patience, async () => {
+  await eventually(what, longPatience, async () => {
     await assertion().catch(async (error: unknown) => {
       await delay(200);
       throw error;
