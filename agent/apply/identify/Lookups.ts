@@ -19,6 +19,8 @@ interface Entry<T> {
   readonly failures: number;
   /** In monotonic milliseconds. */
   readonly nextAt: number;
+  /** When the last attempt began, if it failed, in monotonic milliseconds. */
+  readonly failedAt?: number;
   /** When the unbroken series of results began, in monotonic milliseconds. */
   readonly since?: number;
 }
@@ -48,6 +50,8 @@ export class Lookups<T> {
   /** Keys with an attempt under way. */
   readonly #running = new Set<string>();
   readonly #changed = new Notifier();
+  /** In monotonic milliseconds. */
+  #failuresValidFrom = -Infinity;
 
   constructor(options: LookupsOptions<T>) {
     this.#options = options;
@@ -72,6 +76,18 @@ export class Lookups<T> {
     return this.#entries.get(key)?.answer ?? unknown.answer;
   }
 
+  /** Repeats the failed attempts that began before this monotonic time, without waiting for their backoff. */
+  expireFailures(before: number): void {
+    if (before <= this.#failuresValidFrom) return;
+    this.#failuresValidFrom = before;
+    this.#changed.notify();
+  }
+
+  /** True from the expiry of the key's failure until a later attempt has ended. */
+  isExpired(key: string): boolean {
+    return (this.#entries.get(key)?.failedAt ?? Infinity) < this.#failuresValidFrom;
+  }
+
   /** Since when the key has had results without a failure, in monotonic milliseconds; infinite if it has none. */
   since(key: string): number {
     return this.#entries.get(key)?.since ?? Infinity;
@@ -86,7 +102,7 @@ export class Lookups<T> {
       for (const [key, entry] of this.#entries) {
         if (this.#running.has(key)) continue;
         const left = entry.nextAt - clock.monotonic();
-        if (left > 0) pause = Math.min(pause, left);
+        if (left > 0 && !this.isExpired(key)) pause = Math.min(pause, left);
         else this.#start(key, entry, signal, (error) => (failure ??= { error }));
       }
       await this.#changed.wait(clock, pause, signal);
@@ -105,8 +121,10 @@ export class Lookups<T> {
       });
   }
 
-  async #lookUp(key: string, { answer, failures, since }: Entry<T>, signal: AbortSignal): Promise<void> {
+  async #lookUp(key: string, entry: Entry<T>, signal: AbortSignal): Promise<void> {
     const { clock, deadline = 5_000, lookUp, random, refresh, retry } = this.#options;
+    const { answer, failures, since } = entry;
+    const startedAt = clock.monotonic();
     try {
       const value = await withDeadline(clock, deadline, signal, (inner) => lookUp(key, inner));
       const now = clock.monotonic();
@@ -114,8 +132,12 @@ export class Lookups<T> {
     } catch (error) {
       signal.throwIfAborted();
       const failure = error instanceof Error ? error.message : String(error);
-      const nextAt = clock.monotonic() + backoffDelay(retry, failures, random);
-      this.#store(key, { answer: { ...answer, failure }, failures: failures + 1, nextAt });
+      // An early attempt leaves the backoff as it is.
+      const backoff =
+        startedAt < entry.nextAt
+          ? { failures, nextAt: entry.nextAt }
+          : { failures: failures + 1, nextAt: clock.monotonic() + backoffDelay(retry, failures, random) };
+      this.#store(key, { answer: { ...answer, failure }, ...backoff, failedAt: startedAt });
     }
   }
 

@@ -70,7 +70,9 @@ export class PeerIdentifier {
     const passphrase = basis?.passphrase ?? "";
     const podAddresses = chosen?.podAddresses ?? noAddresses;
     const listing = { others, entriesAt, podAddresses };
-    const stale = obstacle ? this.#stale.pause() : this.#stale.find(core.connections, listing, passphrase);
+    const stale = obstacle
+      ? this.#stale.pause(listing)
+      : this.#stale.find(core.connections, listing, passphrase);
     if (!core.peers?.ok) return { targets: [], stale, nodeId: this.nodeId };
 
     const connections = core.connections.filter(

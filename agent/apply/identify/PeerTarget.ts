@@ -24,6 +24,8 @@ export interface PeerTarget {
   readonly answers: boolean;
   /** Why its name does not resolve, or why no Core answers at its address. */
   readonly problem: string | undefined;
+  /** Core has made a connection at an unlisted address since that problem was seen, so the agent is asking again. */
+  readonly isRechecked?: boolean;
 }
 
 /** True if Core should be connected to this target. */

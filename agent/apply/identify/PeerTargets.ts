@@ -3,7 +3,7 @@ import { type AnyPeer, isNamed, type NamedPeer, tenantOf } from "../../../lib/co
 import type { Clock } from "../../../lib/runtime/Clock.ts";
 import type { Random } from "../../../lib/runtime/Random.ts";
 import type { AgentSettings } from "../../agentSettings.ts";
-import type { CorePeer } from "../../core/CoreApi.ts";
+import { type CorePeer, isOutbound } from "../../core/CoreApi.ts";
 import type { PeerProbe } from "../../core/PeerProbe.ts";
 import { Lookups } from "./Lookups.ts";
 import type { PeerTarget } from "./PeerTarget.ts";
@@ -117,6 +117,7 @@ export class PeerTargets {
   find(query: TargetQuery): readonly PeerTarget[] {
     const { connections, others, passphrase, planned, podAddresses } = query;
     this.#passphrase = passphrase;
+    if (!this.#ids.isEmpty) this.#expireFailures(query);
     const byAddress = indexBy(connections, ({ address }) => address);
     const byId = indexBy(connections, ({ id }) => id);
     const isInvolved = (peer: AnyPeer): boolean =>
@@ -150,10 +151,20 @@ export class PeerTargets {
         isSelf: this.#isSelf(peer, addresses, ids),
         answers: ids.length > 0 && problem === undefined,
         problem,
+        isRechecked:
+          problem !== undefined && addresses.some((each) => this.#ids.isExpired(idKey(peer, each))),
       };
     });
     this.#requestLookups(targets, byAddress, query.unreached);
     return targets;
+  }
+
+  /** A new connection at an unlisted address may lead, through a Service, to a peer that did not answer before. */
+  #expireFailures({ connections, entriesAt }: TargetQuery): void {
+    const now = this.#options.clock.monotonic();
+    for (const connection of connections)
+      if (isOutbound(connection) && !entriesAt.has(connection.address))
+        this.#ids.expireFailures(now - 1_000 * (connection.ageSeconds ?? Infinity));
   }
 
   /** Looks up what the plan needs, and no more: others can put any number of names into the list. */

@@ -4,6 +4,7 @@ import type { Random } from "../../../lib/runtime/Random.ts";
 import type { AgentSettings } from "../../agentSettings.ts";
 import type { CorePeer } from "../../core/CoreApi.ts";
 import type { PeerProbe } from "../../core/PeerProbe.ts";
+import { DepartedPods } from "./DepartedPods.ts";
 import { Lookups } from "./Lookups.ts";
 import { type PeerTarget, validatorKey } from "./PeerTarget.ts";
 
@@ -38,7 +39,8 @@ export function isBlocked({ peerString }: AnyPeer, stale: readonly StaleConnecti
 
 /** The peer that a connection was made with. */
 interface Origin {
-  readonly peer: AnyPeer;
+  /** Its last entry with that pod. */
+  peer: AnyPeer;
   /** The peerString, if the pod's own address is unknown. */
   readonly podAddress: string;
   /** The connection's address. */
@@ -89,9 +91,15 @@ function podAddressOf({ peerString }: AnyPeer, { podAddresses }: Pick<Listing, "
   return podAddresses.get(peerString) ?? peerString;
 }
 
+/** A validator has its StellarNode's name or its pod's, depending on the source. */
+function isSameValidator(a: AnyPeer, b: AnyPeer): boolean {
+  if (validatorKey(a) === validatorKey(b)) return true;
+  return a.pod !== undefined && a.pod === b.pod && a.namespace === b.namespace && a.cluster === b.cluster;
+}
+
 /** The mounted list has no pod addresses, and a validator's name depends on the source. Neither is a move. */
 function hasLeft({ peer, podAddress }: Origin, listing: Listing): boolean {
-  const isSame = (other: AnyPeer): boolean => validatorKey(other) === validatorKey(peer);
+  const isSame = (other: AnyPeer): boolean => isSameValidator(other, peer);
   const entries = listing.entriesAt.get(peer.peerString) ?? [];
   const entry = entries.find(isSame) ?? listing.others.find(isSame) ?? entries[0];
   if (!entry) return true;
@@ -109,6 +117,7 @@ export class StaleConnections {
   readonly #options: StaleOptions;
   /** By node id. */
   readonly #origins = new Map<string, Origin>();
+  readonly #departed = new DepartedPods(survival);
   readonly #ids: Lookups<string>;
   /** The node ids at the pods of unconfirmed origins. */
   readonly #confirmations: Lookups<string>;
@@ -130,7 +139,8 @@ export class StaleConnections {
   }
 
   /** While Core's connections are unknown, none is stale and no lookup runs. */
-  pause(): readonly StaleConnection[] {
+  pause(listing: Listing): readonly StaleConnection[] {
+    this.#departed.update(listing, this.#options.clock.monotonic());
     this.#ids.want([]);
     this.#confirmations.want([]);
     return [];
@@ -142,12 +152,11 @@ export class StaleConnections {
     this.#passphrase = passphrase;
     const stale: StaleConnection[] = [];
     const asked: string[] = [];
+    this.#rememberDeparted(connections, listing, now);
     for (const [id, origin] of this.#origins) {
-      const connection = connections.find((each) => each.id === id && each.address === origin.address);
-      const leastAge = (slowestRate * (now - origin.seenAt)) / 1_000 - ageTolerance;
-      const isReplaced = (connection?.ageSeconds ?? Infinity) < leastAge;
+      const connection = connections.find((each) => each.id === id && isOrigin(origin, each, now));
       origin.isConfirmed ||= this.#confirmations.get(confirmationKey(id, origin)).value === id;
-      if (!connection || isReplaced) this.#origins.delete(id);
+      if (!connection) this.#origins.delete(id);
       else if (!hasLeft(origin, listing)) origin.leftAt = undefined;
       else if (origin.isConfirmed) {
         origin.leftAt ??= now;
@@ -180,7 +189,11 @@ export class StaleConnections {
       const podAddress = podAddressOf(peer, listing);
       const known = this.#origins.get(id);
       // The mounted list does not make the agent forget a pod's address.
-      if (known && (known.peer === peer || podAddress === peer.peerString)) continue;
+      if (known && (known.peer === peer || podAddress === peer.peerString)) {
+        if (known.peer !== peer && known.podAddress === podAddress && isSameValidator(known.peer, peer))
+          known.peer = peer;
+        continue;
+      }
       if (id === "" || (!isOwn && address !== podAddress)) continue;
       const isSamePod = known?.podAddress === podAddress;
       const isConfirmed = address === podAddress || (isSamePod && known.isConfirmed);
@@ -190,6 +203,20 @@ export class StaleConnections {
       if (!isConfirmed && !known) onChange();
     }
     this.#unconnected = unconnected;
+  }
+
+  /** Records the peer behind each connection that the agent first sees after its pod has left the list. */
+  #rememberDeparted(connections: readonly CorePeer[], listing: Listing, now: number): void {
+    this.#departed.update(listing, now);
+    for (const connection of connections) {
+      const { address, authenticated, id } = connection;
+      const peer = this.#departed.at(address);
+      if (!peer || !authenticated || id === "") continue;
+      const known = this.#origins.get(id);
+      if (!known || !isOrigin(known, connection, now))
+        this.#origins.set(id, { peer, podAddress: address, address, seenAt: now, isConfirmed: true });
+    }
+    this.#departed.clear();
   }
 
   #unconfirmed(): readonly string[] {
@@ -211,7 +238,7 @@ export class StaleConnections {
       const { failure, value } = this.#ids.get(key);
       return failure === undefined && value === undefined ? undefined : !failure && value === connection.id;
     };
-    const same = listing.others.find((other) => validatorKey(other) === validatorKey(former.peer));
+    const same = listing.others.find((other) => isSameValidator(other, former.peer));
     // The pod of a Deployment returns under another name.
     const renamed = this.#unconnected.filter((other) => tenantOf(other) === tenantOf(former.peer));
     const candidates = (same ? [same] : renamed).filter((other) => !isNamed(other));
@@ -221,6 +248,12 @@ export class StaleConnections {
     const verdict = !moved || isOldAlive === undefined ? "unproven" : isOldAlive ? "duplicate" : "dead";
     return { connection, former, successor: moved ?? same, verdict };
   }
+}
+
+/** False if the connection has replaced the origin's, which had the same node id. */
+function isOrigin({ address, seenAt }: Origin, connection: CorePeer, now: number): boolean {
+  const leastAge = (slowestRate * (now - seenAt)) / 1_000 - ageTolerance;
+  return connection.address === address && (connection.ageSeconds ?? Infinity) >= leastAge;
 }
 
 /** An answer counts for one connection only. */

@@ -51,6 +51,9 @@ type Assessment = DropStep | PeerRefusal | undefined;
 /** Milliseconds after Core's start in which others may still hold a dead connection with its former pod. */
 const staleWindow = 150_000;
 
+/** Seconds after a new connection in which a drop waits for other tenants' node ids. They must not delay it for good. */
+const tenantsTurn = 7;
+
 /** Milliseconds between reconciles: while a drop is near or has no result, and while a connection may end at any time. */
 const pace = { near: 500, following: 2_000 };
 
@@ -68,9 +71,11 @@ function isOwn(peer: AnyPeer, { settings }: DropPlanInput): boolean {
   return peer.cluster === undefined && tenantOf(peer) === settings.pod.namespace;
 }
 
-/** True for a planned peer whose node id the agent has yet to look up. */
-function awaitsAnswer({ addresses, answer, connection, planned, problem }: PeerTarget): boolean {
-  return planned && addresses.length > 0 && !connection && !answer && problem === undefined;
+/** True for a planned peer whose node id the agent has yet to look up, for the first time or again. */
+function awaitsAnswer(target: PeerTarget): boolean {
+  const { addresses, answer, connection, isRechecked = false, planned, problem } = target;
+  const isMissing = planned && addresses.length > 0 && connection?.authenticated !== true;
+  return isMissing && !answer && (problem === undefined || isRechecked);
 }
 
 function assessStale(
@@ -101,13 +106,15 @@ function decideRoom(
 ): DropDecision {
   const { history, now, settings, snapshot } = input;
   const { core, nodeId, peering, targets } = snapshot;
-  // If Core reaches a validator of this namespace through a Service, only its node id identifies the connection.
+  const isPreferred = (id: string): boolean => history.dropBackoff.isPreferred(id);
+  const outbound = describeOutbound(core.connections, peering.chosen ?? { peers: [] }, targets, isPreferred);
+  const hasNewcomer = outbound.some(({ ageSeconds, isListed }) => !isListed && ageSeconds < tenantsTurn);
+  // If Core reaches a validator through a Service, only its node id identifies the connection.
   const isUnidentified = (other: PeerTarget): boolean =>
     awaitsAnswer(other) &&
-    isOwn(other.peer, input) &&
+    (hasNewcomer || isOwn(other.peer, input)) &&
     !staleConnectionOf(other.peer.peerString, snapshot.stale);
   const isDialing = target.connection !== undefined || refusal.cause !== "slots-full";
-  const isPreferred = (id: string): boolean => history.dropBackoff.isPreferred(id);
   return decideDrop({
     cause: "slots-full",
     setting: dropSettingOf(settings),
@@ -117,7 +124,7 @@ function decideRoom(
     isOwnNamespace: isOwn(target.peer, input),
     quorumSet: history.quorumSet,
     slots: refusal.outbound,
-    outbound: describeOutbound(core.connections, peering.chosen ?? { peers: [] }, targets, isPreferred),
+    outbound,
     sinceFirst: now - refusal.firstAt,
     sinceLast: now - refusal.lastAt,
     isUnsettled: isDialing || history.dropBackoff.isWaiting || targets.some(isUnidentified),

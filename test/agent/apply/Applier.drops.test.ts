@@ -129,6 +129,28 @@ describe("an agent whose Core has no free outbound slot", () => {
     assert.deepEqual(dropped(), []);
   });
 
+  for (const namespace of ["validators", "tenant"])
+    it(`recognizes a validator of ${namespace} that was down and returns through a Service`, async () => {
+      const service = "10.96.0.2:11625";
+      const returning = makeValidator(2, { namespace });
+      await crowded({ siblings: { quorumMember: false } });
+      scene.network.route(service, () => returning.peerString);
+      scene.other(2).stop();
+      scene.publish([makeValidator(1), returning]).run();
+      await scene.clock.advance(3 * minute);
+      const core = scene.join(returning, { passive: true, quorumMember: false });
+      const outbound = scene.network.connectionsOf(scene.core).find((each) => each.direction === "outbound");
+      assert.ok(outbound);
+      scene.network.disconnect(scene.core, outbound.other);
+      scene.network.connect(scene.core, service);
+      await scene.clock.advance(1_000);
+      assert.ok(scene.network.connectionsOf(scene.core).some(({ other }) => other === core));
+      scene.publish([makeValidator(1), returning, makeValidator(3)]);
+      await scene.clock.advance(15_000);
+      assert.ok(!dropped().includes(service), dropped().join());
+      assert.deepEqual(scene.states(), { v2: "connected", v3: "connected" });
+    });
+
   it("drops nothing while the quorum set can't be read", async () => {
     await crowded({ wrap: () => ({ quorumSet: async () => coreFailure("unreadable", "no set") }) });
     scene.publish().run();
@@ -209,6 +231,44 @@ describe("an agent whose peer returns at a new address", () => {
       assert.deepEqual(dropped(), ["10.0.0.2:11625"]);
       assert.deepEqual([peer(entry.name)?.state, peer(entry.name)?.address], ["connected", undefined]);
       assert.equal(scene.metrics.times("dropped dead"), 1);
+    });
+
+  it("drops a dead connection that was made after the last check of Core", async () => {
+    scene = await new ApplierScene({ validators: 3, environment: { DROP_PEERS: "dead" } }).startHealthy();
+    await scene.publish().run().clock.advance(minute);
+    const brief = makeValidator(4);
+    scene.publish([...scene.peers, brief]);
+    await scene.clock.advance(2 * minute);
+    const core = scene.join(brief, { passive: true });
+    scene.network.connect(scene.core, brief.peerString);
+    await scene.clock.advance(500);
+    scene.network.vanish(core);
+    scene.publish(scene.peers.slice(0, 3));
+    await scene.clock.advance(5_000);
+    const returned = makeValidator(4, { ip: "10.0.1.4" });
+    scene.join(returned, { key: "v4" });
+    scene.publish([...scene.peers.slice(0, 3), returned]);
+    await scene.clock.advance(3_000);
+    assert.deepEqual([dropped(), peer("v4")?.state], [[brief.peerString], "connected"]);
+  });
+
+  // An entry has its StellarNode's name while the CRD is served, and otherwise its pod's.
+  const renamings = [
+    ["while it is away", { name: "v2" }, { name: "v2-0" }],
+    ["before it returns in another pod", { name: "v2-0" }, { name: "v2", pod: "v2-green-0" }],
+  ] as const;
+  for (const [when, before, after] of renamings)
+    it(`drops the dead connection of another namespace's validator that is renamed ${when}`, async () => {
+      scene = await new ApplierScene({ validators: 2, environment: { DROP_PEERS: "dead" } }).startHealthy();
+      const entry = makeValidator(2, { namespace: "tenant" });
+      scene.publish([makeValidator(1), { ...entry, ...before }]).run();
+      await scene.clock.advance(minute);
+      await scene.publish([makeValidator(1), entry]).clock.advance(minute);
+      scene.network.vanish(scene.other(2));
+      const returned = { ...moved, namespace: "tenant", ...after };
+      scene.join(returned, { key: "v2" });
+      await scene.publish([makeValidator(1), returned]).clock.advance(3_000);
+      assert.deepEqual(dropped(), [entry.peerString]);
     });
 
   it("drops the dead connection although Core's clock is slower than the agent's", async () => {
