@@ -3,6 +3,7 @@ import { cp, mkdtemp, readFile, rm, symlink, writeFile } from "node:fs/promises"
 import { availableParallelism, tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
+import { findWitness, type Witness } from "./findWitness.ts";
 import { type Mutant, mutants } from "./mutants.ts";
 
 /** `npm run mutants`: injects bugs into a copy of the product, one at a time. The simulation must detect each. */
@@ -10,6 +11,7 @@ import { type Mutant, mutants } from "./mutants.ts";
 const help = `npm run mutants -- [--seeds N] [--only TEXT] [--help]
 
 Puts each bug into a copy of the product, one copy for each processor, and runs the simulation until it notices.
+A seed counts only if it passes without the bug.
 
   --seeds N    how many worlds each bug may survive (2000)
   --only TEXT  only those whose name has this text
@@ -29,6 +31,12 @@ const copied = [
 
 /** The first failed seed in the simulation's output, and its first violation. */
 const failure = /^seed (\d+):\n {2}(.*)$/m;
+
+/** The simulation's last line after one seed that passed. */
+const success = /^1 of 1 seeds .*, 0 failures$/m;
+
+/** By seed: whether it passes without a bug. */
+const passing = new Map<number, boolean>();
 
 async function withCopy<T>(work: (directory: string) => Promise<T>): Promise<T> {
   const directory = await mkdtemp(join(tmpdir(), "mutants-"));
@@ -63,14 +71,30 @@ async function hunt(directory: string, mutant: Mutant, seeds: number): Promise<s
   const file = join(directory, mutant.file);
   const sound = await readFile(file, "utf8");
   if (sound.split(mutant.find).length !== 2) throw new Error(`${mutant.name}: its place is not there once`);
-  await writeFile(
-    file,
-    sound.replace(mutant.find, () => mutant.replace),
-  );
+  const broken = sound.replace(mutant.find, () => mutant.replace);
+  const outputWith = async (source: string, first: number, count: number): Promise<string> => {
+    await writeFile(file, source);
+    return outputOf(directory, first, count);
+  };
+  const runs = {
+    mutated: async (first: number, count: number): Promise<Witness | undefined> => {
+      const [, seed, violation = ""] = failure.exec(await outputWith(broken, first, count)) ?? [];
+      return seed === undefined ? undefined : { seed: Number(seed), violation };
+    },
+    passes: async (seed: number): Promise<boolean> => {
+      const passes = passing.get(seed) ?? success.test(await outputWith(sound, seed, 1));
+      if (!passes && !passing.has(seed))
+        console.error(`seed ${seed} does not count: it fails without a bug, too`);
+      passing.set(seed, passes);
+      return passes;
+    },
+  };
   try {
-    const known = mutant.seed === undefined ? null : failure.exec(await outputOf(directory, mutant.seed, 1));
-    const [, seed, violation = ""] = known ?? failure.exec(await outputOf(directory, 1, seeds)) ?? [];
-    return seed && `| ${mutant.name} | ${seed} | ${violation.slice(0, 110).replaceAll("|", "/")} |`;
+    const known = mutant.seed === undefined ? undefined : await findWitness(runs, mutant.seed, 1);
+    const found = known ?? (await findWitness(runs, 1, seeds));
+    return (
+      found && `| ${mutant.name} | ${found.seed} | ${found.violation.slice(0, 110).replaceAll("|", "/")} |`
+    );
   } finally {
     await writeFile(file, sound);
   }
