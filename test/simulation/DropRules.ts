@@ -2,6 +2,7 @@ import type { CoreModel, RecordedDrop } from "../lab/fake-core/CoreModel.ts";
 import type { FakeConnection } from "../lab/fake-core/CoreNetwork.ts";
 import { promptCore } from "./FaultyCore.ts";
 import type { SimulatedAgent } from "./SimulatedAgent.ts";
+import type { SimulatedProcess } from "./SimulatedProcess.ts";
 import type { Validator, ValidatorPod } from "./Validator.ts";
 import { fairWeather } from "../lab/simulated/Weather.ts";
 import type { World } from "./World.ts";
@@ -22,6 +23,9 @@ const helpsWithin = 10_000;
 
 /** Milliseconds after which a fresh view certainly shows a pod. */
 const surelySeen = 100_000;
+
+/** Milliseconds for which a view must show a pod until a reconcile has seen it: usually, and beside a slow Core. */
+const reconciledWithin = { calm: 1_000, disturbed: 15_000 };
 
 /** The outbound slots that stay with peers other than the cluster's validators. */
 export function reservedSlots({ outboundSlots }: CoreModel): number {
@@ -121,6 +125,23 @@ export class DropRules {
     time.after(helpsWithin, () => {
       attempt.helped = core.options.network.connectionsOf(core).some(({ other }) => other === wanted);
     });
+  }
+
+  /** Records the addresses that an agent knows. Its loop is level-triggered, and misses a pod that is shown only briefly. */
+  viewChanged(process: SimulatedProcess, added: readonly string[], removed: readonly string[]): void {
+    const { cluster, time } = this.#world;
+    for (const address of added) if (!process.seen.has(address)) process.seen.set(address, time.now());
+    for (const address of removed) {
+      const shownFor = time.now() - (process.seen.get(address) ?? -Infinity);
+      if (added.includes(address) || shownFor >= reconciledWithin.disturbed) continue;
+      const pod = cluster.running().find((each) => each.pod.agent?.process === process)?.pod;
+      const isCalm =
+        pod?.agent?.status().peers.source === "picture" &&
+        pod.core.answersPlainly &&
+        pod.coreLatency === promptCore &&
+        !process.clock.stoodStill(reconciledWithin.disturbed);
+      if (!isCalm || shownFor < reconciledWithin.calm) process.seen.delete(address);
+    }
   }
 
   /** Checks that dead connections go long before Core's own timeout. */

@@ -34,8 +34,8 @@ export class SimulatedProcess {
   readonly log: TraceLog;
   /** True time of its first view of the validators. */
   syncedAt = Infinity;
-  /** The addresses that its view has shown. */
-  readonly seen = new Set<string>();
+  /** The addresses that its peer view has shown, each with the true time at which it first did. */
+  readonly seen = new Map<string, number>();
   /** True once it has logged a failed API request for validators. */
   hasFailed = false;
   /** True time. */

@@ -253,7 +253,7 @@ export class World {
           const { added, removed } = fields as Readonly<Record<"added" | "removed", readonly string[]>>;
           if (!this.#isOutdated(process)) rules.unseen(name, process.clock, added, removed);
           observedEntries.changed(added, removed);
-          for (const entry of added) process.seen.add(addressOf(entry));
+          this.dropRules.viewChanged(process, added.map(addressOf), removed.map(addressOf));
         }
         if (event === "core.drop" && fields["reason"] === "room") {
           const pod = cluster.running().find((each) => each.pod.agent?.process === process)?.pod;

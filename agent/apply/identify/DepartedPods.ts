@@ -1,15 +1,15 @@
 import { type AnyPeer, isNamed } from "../../../lib/contract/Peer.ts";
 
-/** The listed peers, and the pods' own addresses by peerString where others are advertised. */
+/** The listed peers of all networks, and the pods' own addresses by peerString where others are advertised. */
 interface Pods {
-  readonly others: readonly AnyPeer[];
+  readonly listed: readonly AnyPeer[];
   readonly podAddresses: ReadonlyMap<string, string>;
 }
 
 /** The validators by their pods' own addresses. An advertised address is left out: it may lead to a newer pod. */
-function byPodAddress({ others, podAddresses }: Pods): ReadonlyMap<string, AnyPeer> {
+function byPodAddress({ listed, podAddresses }: Pods): ReadonlyMap<string, AnyPeer> {
   const peers = new Map<string, AnyPeer>();
-  for (const peer of others) {
+  for (const peer of listed) {
     if (peer.nodeType === "External" || isNamed(peer)) continue;
     const address = podAddresses.get(peer.peerString) ?? (peer.external === true ? "" : peer.peerString);
     if (address !== "") peers.set(address, peer);
@@ -26,7 +26,7 @@ export class DepartedPods {
   readonly #lifetime: number;
   /** By the pod's address. `at` is in monotonic milliseconds. */
   readonly #departed = new Map<string, { readonly peer: AnyPeer; readonly at: number }>();
-  #pods: Pods = { others: [], podAddresses: new Map() };
+  #pods: Pods = { listed: [], podAddresses: new Map() };
 
   constructor(lifetime: number) {
     this.#lifetime = lifetime;
@@ -35,9 +35,9 @@ export class DepartedPods {
   update(pods: Pods, now: number): void {
     for (const [address, { at }] of this.#departed)
       if (now - at >= this.#lifetime) this.#departed.delete(address);
-    if (pods.others === this.#pods.others && pods.podAddresses === this.#pods.podAddresses) return;
+    if (pods.listed === this.#pods.listed && pods.podAddresses === this.#pods.podAddresses) return;
     for (const [address, peer] of byPodAddress(this.#pods)) this.#departed.set(address, { peer, at: now });
-    for (const { peerString } of pods.others) this.#departed.delete(peerString);
+    for (const { peerString } of pods.listed) this.#departed.delete(peerString);
     for (const address of pods.podAddresses.values()) this.#departed.delete(address);
     this.#pods = pods;
   }

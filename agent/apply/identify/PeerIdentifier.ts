@@ -69,7 +69,7 @@ export class PeerIdentifier {
     const { basis, chosen, entriesAt, obstacle, others, uncertain } = peering;
     const passphrase = basis?.passphrase ?? "";
     const podAddresses = chosen?.podAddresses ?? noAddresses;
-    const listing = { others, entriesAt, podAddresses };
+    const listing = { listed: chosen?.peers ?? others, others, entriesAt, podAddresses };
     const stale = obstacle
       ? this.#stale.pause(listing)
       : this.#stale.find(core.connections, listing, passphrase);

@@ -65,6 +65,8 @@ interface StaleOptions {
 }
 
 interface Listing {
+  /** The peers of all networks. They are known even while Core does not answer. */
+  readonly listed: readonly AnyPeer[];
   /** Possible peers of Core, and the entries for each by peerString. */
   readonly others: readonly AnyPeer[];
   readonly entriesAt: ReadonlyMap<string, readonly AnyPeer[]>;

@@ -233,24 +233,31 @@ describe("an agent whose peer returns at a new address", () => {
       assert.equal(scene.metrics.times("dropped dead"), 1);
     });
 
-  it("drops a dead connection that was made after the last check of Core", async () => {
-    scene = await new ApplierScene({ validators: 3, environment: { DROP_PEERS: "dead" } }).startHealthy();
-    await scene.publish().run().clock.advance(minute);
-    const brief = makeValidator(4);
-    scene.publish([...scene.peers, brief]);
-    await scene.clock.advance(2 * minute);
-    const core = scene.join(brief, { passive: true });
-    scene.network.connect(scene.core, brief.peerString);
-    await scene.clock.advance(500);
-    scene.network.vanish(core);
-    scene.publish(scene.peers.slice(0, 3));
-    await scene.clock.advance(5_000);
-    const returned = makeValidator(4, { ip: "10.0.1.4" });
-    scene.join(returned, { key: "v4" });
-    scene.publish([...scene.peers.slice(0, 3), returned]);
-    await scene.clock.advance(3_000);
-    assert.deepEqual([dropped(), peer("v4")?.state], [[brief.peerString], "connected"]);
-  });
+  for (const isMute of [false, true])
+    it(`drops a dead connection that was made ${isMute ? "while Core did not answer" : "between two checks of Core"}`, async () => {
+      let isFailing = false;
+      scene = await new ApplierScene({
+        validators: 3,
+        environment: { DROP_PEERS: "dead" },
+        wrap: (core) => ({
+          info: async (signal) => (isFailing ? coreFailure("unreadable", "no state") : core.info(signal)),
+        }),
+      }).startHealthy();
+      const own = scene.peers.slice(0, 3);
+      const [brief, returned] = [makeValidator(4), makeValidator(4, { ip: "10.0.1.4" })];
+      await scene.publish().run().clock.advance(minute);
+      isFailing = isMute;
+      await scene.publish([...own, brief]).clock.advance(2 * minute);
+      const core = scene.join(brief, { passive: true });
+      scene.network.connect(scene.core, brief.peerString);
+      await scene.clock.advance(500);
+      scene.network.vanish(core);
+      await scene.publish(own).clock.advance(5_000);
+      isFailing = false;
+      scene.join(returned, { key: "v4" });
+      await scene.publish([...own, returned]).clock.advance(3_000);
+      assert.deepEqual([dropped(), peer("v4")?.state], [[brief.peerString], "connected"]);
+    });
 
   // An entry has its StellarNode's name while the CRD is served, and otherwise its pod's.
   const renamings = [
