@@ -12,7 +12,9 @@ async function ask(core: HostedCore, network = passphrase): Promise<string> {
     return id === core.key ? "its node id" : "another node id";
   } catch (error) {
     if (error instanceof OtherNetworkError) return "another network";
-    return error instanceof Error && error.name === "NoHelloError" ? "no answer" : String(error);
+    // If the HELLO arrived before Core closed the socket, the kernel sends a reset. To the agent, both are silence.
+    const { code, name } = error as NodeJS.ErrnoException;
+    return name === "NoHelloError" || code === "ECONNRESET" ? "no answer" : String(error);
   }
 }
 
