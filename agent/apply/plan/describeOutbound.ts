@@ -11,10 +11,21 @@ function hostOf(address: string): string {
   return address.startsWith("127.") ? address : address.slice(0, address.lastIndexOf(":"));
 }
 
-/** Core's outbound peers. One counts as listed if any entry, of any network, has its host or its node id. */
+/** The ranges from which clusters take their ClusterIPs (RFC 1918, RFC 6598). */
+const privateAddress = /^(10|192\.168|172\.(1[6-9]|2\d|3[01])|100\.(6[4-9]|[7-9]\d|1[01]\d|12[0-7]))\./;
+
+interface KnownPeers extends Pick<ChosenPeers, "peers" | "podAddresses"> {
+  /** False if a validator may be missing from the peers, or the agent does not ask it for its node id. */
+  readonly knowsAll: boolean;
+}
+
+/**
+ * Core's outbound peers. One counts as listed if any entry, of any network, has its host or its node id. Unless the
+ * agent knows all validators, so does any peer at a private address: it may be one of them behind a Service.
+ */
 export function describeOutbound(
   connections: readonly CorePeer[],
-  { peers, podAddresses }: Pick<ChosenPeers, "peers" | "podAddresses">,
+  { knowsAll, peers, podAddresses }: KnownPeers,
   targets: readonly PeerTarget[],
   isPreferred: (id: string) => boolean,
 ): readonly OutboundPeer[] {
@@ -29,7 +40,8 @@ export function describeOutbound(
     id,
     address,
     ageSeconds,
-    isListed: id === "" || ids.has(id) || hosts.has(hostOf(address)),
+    isListed:
+      id === "" || ids.has(id) || hosts.has(hostOf(address)) || (!knowsAll && privateAddress.test(address)),
     isPreferred: isPreferred(id),
   }));
 }

@@ -107,7 +107,9 @@ function decideRoom(
   const { history, now, settings, snapshot } = input;
   const { core, nodeId, peering, targets } = snapshot;
   const isPreferred = (id: string): boolean => history.dropBackoff.isPreferred(id);
-  const outbound = describeOutbound(core.connections, peering.chosen ?? { peers: [] }, targets, isPreferred);
+  const knowsAll = peering.chosen?.source === "picture" && peering.planned.length === peering.others.length;
+  const known = { peers: [], ...peering.chosen, knowsAll };
+  const outbound = describeOutbound(core.connections, known, targets, isPreferred);
   const hasNewcomer = outbound.some(({ ageSeconds, isListed }) => !isListed && ageSeconds < tenantsTurn);
   // If Core reaches a validator through a Service, only its node id identifies the connection.
   const isUnidentified = (other: PeerTarget): boolean =>
