@@ -169,7 +169,10 @@ export class DropRules {
     checkedAt: number,
   ): string | undefined {
     const { direction, other } = connection;
-    if (other.options.quorumMember !== false) return "which is alive and in its quorum set";
+    // A real Core's quorum set is fixed until it restarts. The model's grows when a validator joins.
+    const read = agent.quorumSet?.startedOn === core.startedOn ? agent.quorumSet.keys : undefined;
+    const isMember = other.options.quorumMember !== false && (read?.has(other.key) ?? true);
+    if (isMember) return "which is alive and in its quorum set";
     if (this.#world.peering.isStatic(other)) return "which is a static peer";
     if (this.#isListed(agent, other)) return "which is alive and listed";
     if (direction === "inbound") return "which takes no outbound slot";
