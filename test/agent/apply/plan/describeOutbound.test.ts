@@ -8,10 +8,12 @@ const outside = ["172.32.0.1", "100.128.0.1", "203.0.113.1"];
 
 /** The hosts of Core's outbound peers that count as listed, although the list has none of them. */
 function protectedHosts(knowsAll: boolean): readonly string[] {
-  const connections = [...inside, ...outside].map(
-    (host) =>
-      ({ id: host, address: `${host}:11625`, authenticated: true, direction: "outbound" }) as CorePeer,
-  );
+  const connections = [...inside, ...outside].map((host): CorePeer => ({
+    id: host,
+    address: `${host}:11625`,
+    authenticated: true,
+    direction: "outbound",
+  }));
   return describeOutbound(connections, { peers: [], knowsAll }, [], () => false)
     .filter(({ isListed }) => isListed)
     .map(({ id }) => id);
