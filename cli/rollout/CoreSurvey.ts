@@ -1,5 +1,6 @@
 import { ApiError } from "../../lib/kube/ApiError.ts";
 import { type ClusterPod, objectKey } from "../../lib/kube/KubeObject.ts";
+import { mapConcurrently } from "../../lib/runtime/mapConcurrently.ts";
 import type { CorePorts } from "../../webhook/inject/corePorts.ts";
 import { mayShareNetwork } from "../../webhook/provision/survey/podHealth.ts";
 import { adminPort, describeDown } from "./coreContainer.ts";
@@ -59,13 +60,12 @@ export class CoreSurvey {
   async take(context: RolloutContext): Promise<Survey> {
     const { namespace, targets } = this.#options;
     const listed = await listValidators(context, { namespace });
-    const queue = listed.filter((pod) => targets.some((target) => mayShareNetwork(target, pod))).entries();
-    const validators: Validator[] = [];
-    const work = async (): Promise<void> => {
-      for (const [index, pod] of queue)
-        validators[index] = { name: objectKey(pod), pod, core: await this.#ask(pod, context) };
-    };
-    await Promise.all(Array.from({ length: concurrency }, work));
+    const pods = listed.filter((pod) => targets.some((target) => mayShareNetwork(target, pod)));
+    const validators = await mapConcurrently(pods, concurrency, async (pod) => ({
+      name: objectKey(pod),
+      pod,
+      core: await this.#ask(pod, context),
+    }));
     for (const { core, name } of validators)
       if (core.state === "answers") this.#names.set(core.report.key, name);
     const heardSince = this.#noteChanges(validators);

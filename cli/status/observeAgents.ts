@@ -3,7 +3,8 @@ import { agentVariables } from "../../lib/contract/settings/agentVariables.ts";
 import { annotations } from "../../lib/contract/names.ts";
 import { readName, readRecord } from "../../lib/contract/readFields.ts";
 import { ApiError } from "../../lib/kube/ApiError.ts";
-import type { ClusterPod } from "../../lib/kube/KubeObject.ts";
+import { type ClusterPod, objectKey } from "../../lib/kube/KubeObject.ts";
+import { mapConcurrently } from "../../lib/runtime/mapConcurrently.ts";
 import { injectionVariables } from "../../webhook/inject/injectionSettings.ts";
 import { hasEnded } from "../../webhook/inject/Pod.ts";
 import type { ClusterApi } from "../cluster/openCluster.ts";
@@ -113,13 +114,13 @@ export async function observeAgents(
   pods: readonly ClusterPod[],
   signal: AbortSignal,
 ): Promise<ReadonlyMap<string, AgentAnswer>> {
-  const queue = pods.filter((pod) => isInjected(pod) && !hasEnded(pod));
-  const answers = new Map<string, AgentAnswer>();
+  const running = pods.filter((pod) => isInjected(pod) && !hasEnded(pod));
   const asking = { api, mayAsk: rightsToAsk(api, signal), signal };
-  const work = async (): Promise<void> => {
-    for (let pod = queue.shift(); pod; pod = queue.shift())
-      answers.set(`${pod.metadata.namespace ?? ""}/${pod.metadata.name ?? ""}`, await ask(pod, asking));
-  };
-  await Promise.all(Array.from({ length: concurrency }, work));
-  return answers;
+  return new Map(
+    await mapConcurrently(
+      running,
+      concurrency,
+      async (pod) => [objectKey(pod), await ask(pod, asking)] as const,
+    ),
+  );
 }

@@ -1,6 +1,7 @@
 import type { KubeApi } from "../../../lib/kube/KubeApi.ts";
 import type { Clock } from "../../../lib/runtime/Clock.ts";
 import type { Heartbeat } from "../../../lib/runtime/Heartbeat.ts";
+import { mapConcurrently } from "../../../lib/runtime/mapConcurrently.ts";
 import type { Random } from "../../../lib/runtime/Random.ts";
 import { objectId, type ProvisionAction, type ActionOutcome } from "../plan/ProvisionAction.ts";
 import { CopyTurns } from "./CopyTurns.ts";
@@ -64,12 +65,7 @@ export class ActionRunner {
     const admitted = due.filter((action) => !withheld.includes(action));
     const copies = admitted.filter((action) => this.#isCopy(action));
     const queue = [...admitted.filter((action) => !this.#isCopy(action)), ...this.#turns.next(copies)];
-    const outcomes: ActionOutcome[] = [];
-    const work = async (): Promise<void> => {
-      for (let action = queue.shift(); action; action = queue.shift())
-        outcomes.push(await this.#act(action, signal));
-    };
-    await Promise.all(Array.from({ length: concurrency }, work));
+    const outcomes = await mapConcurrently(queue, concurrency, (action) => this.#act(action, signal));
     return { outcomes, withheld };
   }
 
