@@ -3,6 +3,7 @@ import type { Lease } from "../../lib/kube/election/Lease.ts";
 import type { ConfigMap } from "../../lib/kube/KubeObject.ts";
 import { peersObjects } from "../lab/peersObjects.ts";
 import { coreFaults } from "./coreFaults.ts";
+import { describeCores } from "./describeCores.ts";
 import { drawFault } from "./drawFault.ts";
 import { promptCore } from "./FaultyCore.ts";
 import {
@@ -121,6 +122,7 @@ export async function simulate(seed: number): Promise<Outcome> {
   const ended = time.now();
   await recover(world, ended + recovery);
   for (const what of await findUnsettled(world)) rules.violated(`60 s after the last fault: ${what}`);
+  if (rules.violations.length > 0) describeCores(world);
   for (const process of world.processes()) process.kill();
   const { violations, publications } = rules;
   const digest = trace.digest();

@@ -1,0 +1,31 @@
+import type { FakeConnection } from "../lab/fake-core/CoreNetwork.ts";
+import type { ValidatorPod } from "./Validator.ts";
+import type { World } from "./World.ts";
+
+function describeConnection({ address, dead, other }: FakeConnection): string {
+  const notes = [dead && "dead", other.options.quorumMember !== false && "in the quorum set"].filter(Boolean);
+  return `${other.options.name} at ${address}${notes.length > 0 ? ` (${notes.join(", ")})` : ""}`;
+}
+
+function describeCore({ agent, core, dropPeers }: ValidatorPod): readonly string[] {
+  const { network, preferredKeys, preferredOnly, preferredPeers, quorumMember } = core.options;
+  const connections = (direction: FakeConnection["direction"], slots: number): string => {
+    const taken = network.connectionsOf(core).filter((each) => each.direction === direction);
+    return `${direction}, ${taken.length} of ${slots}: ${taken.map(describeConnection).join(", ")}`;
+  };
+  const prefersKeys = preferredKeys && true;
+  const settings = { dropPeers, preferredOnly, preferredPeers, prefersKeys, quorumMember };
+  const peers = agent?.status().apply.peers ?? [];
+  return [
+    `Core at ${core.address} is ${core.state}: ${JSON.stringify(settings)}`,
+    connections("outbound", core.outboundSlots),
+    connections("inbound", core.inboundSlots),
+    ...peers.map(({ name, refusal, state }) => `peer ${name} is ${state} ${JSON.stringify(refusal ?? "")}`),
+  ];
+}
+
+/** Ends the trace of a failed world with each Core's settings and connections, and what its agent says of them. */
+export function describeCores({ cluster, trace }: World): void {
+  for (const { validator, pod } of cluster.running())
+    for (const line of describeCore(pod)) trace.add(validator.name, line);
+}
