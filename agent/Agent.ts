@@ -36,8 +36,8 @@ export interface AgentOptions {
   readonly api: KubeApi;
   readonly core: CoreApi;
   readonly probe: PeerProbe;
-  /** Access to the mounted directory, by default through the file system. */
-  readonly directoryAccess?: DirectoryAccess;
+  /** Access to the mounted directory. */
+  readonly directoryAccess: DirectoryAccess;
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Log;

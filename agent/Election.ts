@@ -1,4 +1,5 @@
 import type { AgentStatus } from "../lib/contract/status/AgentStatus.ts";
+import { defaultElectionTiming } from "../lib/kube/election/electionTiming.ts";
 import { LeaderElector } from "../lib/kube/election/LeaderElector.ts";
 import type { KubeApi } from "../lib/kube/KubeApi.ts";
 import type { Clock } from "../lib/runtime/Clock.ts";
@@ -48,6 +49,7 @@ export class Election {
     this.#options = options;
     this.#elector = new LeaderElector({
       ...options,
+      timing: defaultElectionTiming,
       lease: { namespace: settings.peersNamespace, name: settings.peersLease },
       isCandidate: () => this.#isCandidate,
       onChange: ({ role }) => onLeading(role === "leading"),

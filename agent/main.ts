@@ -9,6 +9,7 @@ import { systemRandom as random } from "../lib/runtime/Random.ts";
 import { Agent } from "./Agent.ts";
 import { HttpCoreApi } from "./core/HttpCoreApi.ts";
 import { peerProbe } from "./core/PeerProbe.ts";
+import { fileSystemAccess } from "./files/DirectoryAccess.ts";
 import { keptFields } from "./keptFields.ts";
 import { parseAgentSettings } from "./agentSettings.ts";
 import { AgentHttpServer } from "./status/AgentHttpServer.ts";
@@ -51,6 +52,7 @@ async function run(signal: AbortSignal): Promise<void> {
     api,
     core: new HttpCoreApi({ url: settings.coreUrl, reloadPath: settings.reloadPath, clock }),
     probe: peerProbe,
+    directoryAccess: fileSystemAccess,
     clock,
     random,
     log,

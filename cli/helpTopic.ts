@@ -10,10 +10,10 @@ export type HelpTopics = Readonly<Record<string, string>>;
 declare const HELP_TOPICS: HelpTopics | undefined;
 
 /** Empty if the command line runs from source. */
-const built: HelpTopics = typeof HELP_TOPICS === "object" ? HELP_TOPICS : {};
+export const builtTopics: HelpTopics = typeof HELP_TOPICS === "object" ? HELP_TOPICS : {};
 
 /** The words that `help` takes besides commands. */
-export const topicNames: readonly string[] = Object.keys({ ...findingCodes, ...built });
+export const topicNames: readonly string[] = Object.keys({ ...findingCodes, ...builtTopics });
 
 const codeWidth = Math.max(...Object.keys(findingCodes).map((code) => code.length));
 
@@ -38,7 +38,7 @@ function isFindingCode(name: string): name is FindingCode {
 }
 
 /** What `help NAME` prints for a finding, an alert or a section of troubleshooting. Undefined for any other name. */
-export function helpTopic(name: string, topics: HelpTopics = built): string | undefined {
+export function helpTopic(name: string, topics: HelpTopics): string | undefined {
   const key = name.toLowerCase();
   const text = Object.hasOwn(topics, key) ? topics[key] : undefined;
   const prose = text?.split("\n").map(wrap).join("\n");

@@ -9,7 +9,7 @@ import { checkCommand } from "./check/checkCommand.ts";
 import { completeWords, completionCommand } from "./completionCommand.ts";
 import { dashboardCommand } from "./dashboard/dashboardCommand.ts";
 import { explainCommand } from "./explain/explainCommand.ts";
-import { findingList, helpTopic, topicNames } from "./helpTopic.ts";
+import { builtTopics, findingList, helpTopic, topicNames } from "./helpTopic.ts";
 import { injectCommand } from "./inject/injectCommand.ts";
 import { linkCommand } from "./link/linkCommand.ts";
 import { rolloutCommand } from "./rollout/rolloutCommand.ts";
@@ -88,7 +88,7 @@ function findCommand(name: string | undefined): Command {
 /** What `help NAME` prints. @throws UsageError */
 function helpOn(name: string): string {
   if (name === "findings") return findingList;
-  const text = commands.find((command) => command.name === name)?.help ?? helpTopic(name);
+  const text = commands.find((command) => command.name === name)?.help ?? helpTopic(name, builtTopics);
   if (text !== undefined) return text;
   const known = [...commands.map((command) => command.name), "findings", ...topicNames];
   const hint = suggest(name, known) || '; "help" lists the commands, and "help findings" the codes';

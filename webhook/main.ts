@@ -4,7 +4,7 @@ import type { KubeConnection } from "../lib/kube/KubeConnection.ts";
 import { loadKubeConnection } from "../lib/kube/loadKubeConnection.ts";
 import { ServerVersion } from "../lib/kube/ServerVersion.ts";
 import { createLog } from "../lib/runtime/createLog.ts";
-import { resolveHost } from "../lib/runtime/resolveHost.ts";
+import { systemNames } from "../lib/runtime/resolveHost.ts";
 import { runProgram } from "../lib/runtime/runProgram.ts";
 import { version } from "../lib/runtime/version.ts";
 import { systemClock as clock } from "../lib/runtime/Clock.ts";
@@ -52,7 +52,7 @@ async function run(signal: AbortSignal): Promise<void> {
   });
   const memory = process.constrainedMemory();
   const connect = (other: KubeConnection): HttpKubeApi =>
-    new HttpKubeApi({ connection: withOwnLookup(other, clock, resolveHost), clock });
+    new HttpKubeApi({ connection: withOwnLookup(other, clock, systemNames), clock });
   const webhook = new Webhook({
     settings,
     api,

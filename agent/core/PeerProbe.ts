@@ -1,4 +1,4 @@
-import { resolveHost } from "../../lib/runtime/resolveHost.ts";
+import { resolveHost, systemNames } from "../../lib/runtime/resolveHost.ts";
 import { askNodeId } from "./askNodeId.ts";
 
 /** What an agent can find out about peers without its Core. */
@@ -10,4 +10,7 @@ export interface PeerProbe {
 }
 
 /** The probe that uses real DNS and TCP. */
-export const peerProbe: PeerProbe = { resolve: resolveHost, identify: askNodeId };
+export const peerProbe: PeerProbe = {
+  resolve: (host, signal) => resolveHost(host, signal, { family: 4, sources: systemNames }),
+  identify: askNodeId,
+};

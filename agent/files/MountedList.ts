@@ -9,7 +9,7 @@ import type { Log } from "../../lib/runtime/Log.ts";
 import { Notifier } from "../../lib/runtime/Notifier.ts";
 import type { PodEvents } from "../PodEvents.ts";
 import type { MountedFiles } from "./readMountedFiles.ts";
-import { type DirectoryAccess, fileSystemAccess } from "./DirectoryAccess.ts";
+import type { DirectoryAccess } from "./DirectoryAccess.ts";
 
 /** A valid mounted list. */
 export interface MountedDocument {
@@ -37,8 +37,7 @@ export interface MountedMetrics {
 
 export interface MountedListOptions {
   readonly directory: string;
-  /** The file system by default. */
-  readonly directoryAccess?: DirectoryAccess;
+  readonly directoryAccess: DirectoryAccess;
   readonly clock: Clock;
   readonly log: Log;
   readonly metrics: MountedMetrics;
@@ -70,7 +69,7 @@ export class MountedList {
 
   constructor(options: MountedListOptions) {
     this.#options = options;
-    this.#access = options.directoryAccess ?? fileSystemAccess;
+    this.#access = options.directoryAccess;
   }
 
   /** The last valid list. */

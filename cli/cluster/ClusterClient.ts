@@ -10,7 +10,7 @@ import { statusError, transportError } from "../../lib/kube/http/statusError.ts"
 import type { CallOptions, Collection, KubeList, ListOptions } from "../../lib/kube/KubeApi.ts";
 import type { KubeConnection } from "../../lib/kube/KubeConnection.ts";
 import type { KubeObject } from "../../lib/kube/KubeObject.ts";
-import { type Clock, systemClock } from "../../lib/runtime/Clock.ts";
+import type { Clock } from "../../lib/runtime/Clock.ts";
 import { version } from "../../lib/runtime/version.ts";
 import { withDeadline } from "../../lib/runtime/withDeadline.ts";
 import { forwardPort, type PodPort } from "./forwardPort.ts";
@@ -38,7 +38,7 @@ interface ResourceAttributes {
 
 export type { PodPort };
 
-export type ClientOptions = Partial<Pick<HttpKubeApiOptions, "clock" | "onDropped" | "onRetry">>;
+export type ClientOptions = Pick<HttpKubeApiOptions, "clock" | "onDropped" | "onRetry">;
 
 /**
  * The API client of all three programs, with the calls that only commands make. A command has no loop that would try
@@ -48,14 +48,11 @@ export class ClusterClient extends HttpKubeApi {
   readonly #connection: KubeConnection;
   readonly #clock: Clock;
 
-  constructor(
-    { connection }: Omit<ClusterAccess, "names">,
-    { clock = systemClock, ...options }: ClientOptions = {},
-  ) {
+  constructor({ connection }: Omit<ClusterAccess, "names">, options: ClientOptions) {
     const userAgent = `kubectl-stellar-peers/${version}`;
-    super({ ...options, clock, connection, retryBudget, userAgent });
+    super({ ...options, connection, retryBudget, userAgent });
     this.#connection = connection;
-    this.#clock = clock;
+    this.#clock = options.clock;
   }
 
   /** A name selects objects in every namespace, so a `get` can't stand in for a forbidden list. */

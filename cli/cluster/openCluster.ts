@@ -2,6 +2,7 @@ import * as tls from "node:tls";
 import type { Cluster as KubeconfigCluster } from "../../lib/kube/clientNode.ts";
 import { describeDropped } from "../../lib/kube/ObjectFilter.ts";
 import { ChangeFilter } from "../../lib/runtime/ChangeFilter.ts";
+import { systemClock } from "../../lib/runtime/Clock.ts";
 import type { Terminal } from "../Terminal.ts";
 import { visibleLine } from "../visibleText.ts";
 import { type ClientOptions, ClusterClient } from "./ClusterClient.ts";
@@ -47,6 +48,7 @@ function trustSystem(): void {
 function reportingOptions(terminal: Terminal): ClientOptions {
   const reported = new ChangeFilter();
   return {
+    clock: systemClock,
     onDropped: (dropped) => terminal.stderr(`${visibleLine(describeDropped(dropped))}\n`),
     onRetry: ({ message }, delay) => {
       if (!reported.changed("retry")) return;

@@ -1,4 +1,5 @@
 import { randomUUID } from "node:crypto";
+import { defaultElectionTiming } from "../../lib/kube/election/electionTiming.ts";
 import { LeaderElector } from "../../lib/kube/election/LeaderElector.ts";
 import type { Log, LogFields } from "../../lib/runtime/Log.ts";
 import { NestedAbort } from "../../lib/runtime/NestedAbort.ts";
@@ -42,6 +43,7 @@ export async function withRolloutLease(
     log,
     identity,
     random: systemRandom,
+    timing: defaultElectionTiming,
     lease: { namespace, name: leaseName },
     create: true,
     lead: async (_term, term) => {

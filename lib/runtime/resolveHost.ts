@@ -12,12 +12,11 @@ export interface NameSources {
 }
 
 interface ResolveOptions {
-  /** IPv4 by default. */
-  readonly family?: 4 | 6;
-  readonly sources?: NameSources | undefined;
+  readonly family: 4 | 6;
+  readonly sources: NameSources;
 }
 
-const system: NameSources = { hosts: "/etc/hosts", resolvConf: "/etc/resolv.conf" };
+export const systemNames: NameSources = { hosts: "/etc/hosts", resolvConf: "/etc/resolv.conf" };
 
 /**
  * After three quick answers, c-ares 1.34 shortens its timeout to 250 ms (ares_metrics.c), and doubles it with each try.
@@ -85,7 +84,7 @@ async function askDns(
 export async function resolveHost(
   host: string,
   signal: AbortSignal,
-  { family = 4, sources = system }: ResolveOptions = {},
+  { family, sources }: ResolveOptions,
 ): Promise<readonly string[]> {
   const { hosts, resolvConf, servers } = sources;
   // The C library also treats a file that it can't read as empty.

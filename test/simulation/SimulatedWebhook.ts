@@ -1,4 +1,5 @@
 import { names } from "../../lib/contract/names.ts";
+import { defaultElectionTiming } from "../../lib/kube/election/electionTiming.ts";
 import { LeaderElector } from "../../lib/kube/election/LeaderElector.ts";
 import { WatchedLimits } from "../../webhook/WatchedLimits.ts";
 import { parseWebhookSettings } from "../../webhook/webhookSettings.ts";
@@ -50,6 +51,7 @@ export class SimulatedWebhook {
     this.elector = new LeaderElector({
       ...shared,
       random: random.fork(),
+      timing: defaultElectionTiming,
       lease: { namespace: names.namespace, name: "provisioner" },
       identity: `${names.namespace}/${process.name}/${uid}`,
       create: true,

@@ -1,5 +1,6 @@
 import type { LinkStatus } from "../../lib/contract/status/LinkStatus.ts";
 import type { ProvisionError } from "../../lib/contract/status/ProvisionError.ts";
+import { defaultElectionTiming } from "../../lib/kube/election/electionTiming.ts";
 import { LeaderElector } from "../../lib/kube/election/LeaderElector.ts";
 import type { EventRecorder } from "../../lib/kube/EventRecorder.ts";
 import type { KubeApi } from "../../lib/kube/KubeApi.ts";
@@ -107,6 +108,7 @@ export class Provisioner {
       clock,
       random,
       log,
+      timing: defaultElectionTiming,
       lease: { namespace, name: settings.provisioner.lease },
       identity: `${namespace}/${name}/${uid}`,
       create: true,

@@ -12,7 +12,7 @@ import type { KubeApi } from "../KubeApi.ts";
 import { Candidacy, type Acquisition } from "./Candidacy.ts";
 import type { ObservedLease } from "./decideElection.ts";
 import { ElectionLog } from "./ElectionLog.ts";
-import { type ElectionTiming, checkElectionTiming, defaultElectionTiming } from "./electionTiming.ts";
+import { type ElectionTiming, checkElectionTiming } from "./electionTiming.ts";
 import type { Lease } from "./Lease.ts";
 import { LeaseClient } from "./LeaseClient.ts";
 import { observeLease } from "./observeLease.ts";
@@ -36,7 +36,7 @@ interface LeaderElectorOptions {
   readonly lease: { readonly namespace: string; readonly name: string };
   /** This candidate's holderIdentity. It survives a restart of the container but is unique to the pod. */
   readonly identity: string;
-  readonly timing?: ElectionTiming;
+  readonly timing: ElectionTiming;
   /** Create the Lease if it is missing. Agents may not: the provisioner creates theirs. */
   readonly create?: boolean;
   /** Whether this process should be a candidate, true by default. Call `notify` when the answer may have changed. */
@@ -76,7 +76,6 @@ interface LeaderElectorOptions {
  */
 export class LeaderElector {
   readonly #options: LeaderElectorOptions;
-  readonly #timing: ElectionTiming;
   readonly #client: LeaseClient;
   readonly #log: ElectionLog;
   readonly #backoff: TermBackoff;
@@ -89,10 +88,9 @@ export class LeaderElector {
 
   /** Throws a RangeError if the timing is invalid. */
   constructor(options: LeaderElectorOptions) {
-    const { api, clock, random, lease, identity, timing = defaultElectionTiming } = options;
+    const { api, clock, random, lease, identity, timing } = options;
     checkElectionTiming(timing);
     this.#options = options;
-    this.#timing = timing;
     this.#client = new LeaseClient({ api, clock, lease, identity, timing });
     this.#backoff = new TermBackoff(random);
     this.#log = new ElectionLog(options.log, `${lease.namespace}/${lease.name}`, options.create ?? false);
@@ -120,7 +118,7 @@ export class LeaderElector {
       clock,
       random,
       log: this.#log,
-      timing: this.#timing,
+      timing: this.#options.timing,
       identity,
       isCandidate: () => this.#isFallback || (this.#options.isCandidate?.() ?? true),
       observed: () => this.#observed,
@@ -142,7 +140,7 @@ export class LeaderElector {
   async #runAsCandidate(candidacy: Candidacy, signal: AbortSignal): Promise<void> {
     const stop = new NestedAbort(signal);
     const onChange = (seen: Lease | undefined): void => this.#observe(seen);
-    const watch = { ...this.#options, log: this.#log, timing: this.#timing, onChange };
+    const watch = { ...this.#options, log: this.#log, onChange };
     const tasks = {
       "lease watch": (inner: AbortSignal) => watchLease(watch, inner),
       election: async (inner: AbortSignal) => {
@@ -171,7 +169,7 @@ export class LeaderElector {
     const term = new Term({
       client: this.#client,
       clock,
-      timing: this.#timing,
+      timing: this.#options.timing,
       lease: acquisition.lease,
       confirmedAt: acquisition.sentAt,
       lead: (inner) => this.#lead({ epoch }, inner),

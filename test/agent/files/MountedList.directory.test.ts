@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { mkdir, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, it } from "node:test";
+import { fileSystemAccess } from "../../../agent/files/DirectoryAccess.ts";
 import { MountedList } from "../../../agent/files/MountedList.ts";
 import { renderPeers } from "../../../lib/contract/renderPeers.ts";
 import { Heartbeat } from "../../../lib/runtime/Heartbeat.ts";
@@ -35,6 +36,7 @@ class Scene {
 
   constructor(directory: string, clock: Clock = withoutPeriodicReads, heartbeat?: Heartbeat) {
     this.list = new MountedList({
+      directoryAccess: fileSystemAccess,
       directory,
       clock,
       log: this.log,

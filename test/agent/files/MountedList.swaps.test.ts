@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { after, before, describe, it } from "node:test";
+import { fileSystemAccess } from "../../../agent/files/DirectoryAccess.ts";
 import { MountedList } from "../../../agent/files/MountedList.ts";
 import { renderPeers } from "../../../lib/contract/renderPeers.ts";
 import { systemClock } from "../../../lib/runtime/Clock.ts";
@@ -43,6 +44,7 @@ describe(`${swaps} swaps of the mounted directory, 1 to 20 ms apart`, () => {
   before(async () => {
     directory = await MountedDirectory.make();
     list = new MountedList({
+      directoryAccess: fileSystemAccess,
       directory: directory.path,
       clock: systemClock,
       log,

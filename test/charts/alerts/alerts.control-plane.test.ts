@@ -11,6 +11,7 @@ import { labels } from "../../../lib/contract/names.ts";
 import { renderPeers } from "../../../lib/contract/renderPeers.ts";
 import { withholdReasons } from "../../../lib/contract/status/statusCodes.ts";
 import { ApiError } from "../../../lib/kube/ApiError.ts";
+import { defaultElectionTiming } from "../../../lib/kube/election/electionTiming.ts";
 import { LeaderElector } from "../../../lib/kube/election/LeaderElector.ts";
 import type { KubeApi } from "../../../lib/kube/KubeApi.ts";
 import { Notifier } from "../../../lib/runtime/Notifier.ts";
@@ -157,6 +158,7 @@ describe("each alert of the chart, by the fault that it is for", { skip }, () =>
       clock,
       random,
       log,
+      timing: defaultElectionTiming,
       lease: { namespace: "stellar-system", name: "stellar-peers" },
       identity: "validators/v1-0/uid",
       lead: () => Promise.resolve(),
@@ -251,6 +253,7 @@ describe("each alert of the chart, by the fault that it is for", { skip }, () =>
     });
     const elector = new LeaderElector({
       ...shared,
+      timing: defaultElectionTiming,
       lease: configMap,
       create: true,
       identity: "validators/v1-0/uid",

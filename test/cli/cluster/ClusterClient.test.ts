@@ -9,6 +9,7 @@ import { ClusterClient } from "../../../cli/cluster/ClusterClient.ts";
 import { connectWith } from "../../../cli/cluster/connectWith.ts";
 import { observeAgents } from "../../../cli/status/observeAgents.ts";
 import { ApiError } from "../../../lib/kube/ApiError.ts";
+import { systemClock } from "../../../lib/runtime/Clock.ts";
 import { podObject } from "../../lab/fixtures/statusObservation.ts";
 
 const { signal } = new AbortController();
@@ -20,7 +21,10 @@ async function withServer(answer: RequestListener, use: (api: ClusterClient) => 
   const config = new KubeConfig();
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   config.loadFromClusterAndUser({ name: "a", server: url, skipTLSVerify: true }, { name: "a" });
-  const api = new ClusterClient({ config, namespace: "default", connection: connectWith(config) });
+  const api = new ClusterClient(
+    { config, namespace: "default", connection: connectWith(config) },
+    { clock: systemClock },
+  );
   try {
     await use(api);
   } finally {

@@ -107,7 +107,9 @@ test("a credential that the server refuses is replaced for the next call", async
     "current-context": "a",
   };
   await writeFile(kubeconfig, JSON.stringify(config));
-  const api = new ClusterClient(readKubeconfig({ kubeconfig }, { PATH: process.env["PATH"] }));
+  const api = new ClusterClient(readKubeconfig({ kubeconfig }, { PATH: process.env["PATH"] }), {
+    clock: systemClock,
+  });
   const { signal } = new AbortController();
   try {
     await assert.rejects(api.json({ path: "/" }, { signal }), { status: 401 });
@@ -140,7 +142,9 @@ test("a credential plugin may take longer than a call, and is asked again once i
     "current-context": "a",
   };
   await writeFile(kubeconfig, JSON.stringify(config));
-  const api = new ClusterClient(readKubeconfig({ kubeconfig }, { PATH: process.env["PATH"] }));
+  const api = new ClusterClient(readKubeconfig({ kubeconfig }, { PATH: process.env["PATH"] }), {
+    clock: systemClock,
+  });
   const { signal } = new AbortController();
   try {
     for (let call = 0; call < 2; call += 1) await api.json({ path: "/" }, { signal, deadline: 2_000 });

@@ -2,6 +2,7 @@ import { Agent } from "../../../agent/Agent.ts";
 import { parseAgentSettings } from "../../../agent/agentSettings.ts";
 import { HttpCoreApi } from "../../../agent/core/HttpCoreApi.ts";
 import type { PeerProbe } from "../../../agent/core/PeerProbe.ts";
+import { fileSystemAccess } from "../../../agent/files/DirectoryAccess.ts";
 import { AgentMetrics } from "../../../agent/status/AgentMetrics.ts";
 import type { AgentStatus } from "../../../lib/contract/status/AgentStatus.ts";
 import type { KubeApi } from "../../../lib/kube/KubeApi.ts";
@@ -58,6 +59,7 @@ export class RunningAgent {
     this.#api = api;
     const core = new HttpCoreApi({ url: settings.coreUrl, reloadPath: settings.reloadPath, clock });
     this.#agent = new Agent({
+      directoryAccess: fileSystemAccess,
       settings,
       api: this.#api,
       core,

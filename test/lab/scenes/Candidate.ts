@@ -1,5 +1,5 @@
 import type { Leadership } from "../../../lib/contract/status/AgentStatus.ts";
-import type { ElectionTiming } from "../../../lib/kube/election/electionTiming.ts";
+import { defaultElectionTiming, type ElectionTiming } from "../../../lib/kube/election/electionTiming.ts";
 import { type ElectionTerm, LeaderElector } from "../../../lib/kube/election/LeaderElector.ts";
 import type { KubeApi } from "../../../lib/kube/KubeApi.ts";
 import type { Clock } from "../../../lib/runtime/Clock.ts";
@@ -43,7 +43,7 @@ export class Candidate {
       log: this.log,
       random: options.random ?? { next: () => 0.5 },
       lease: options.lease ?? { namespace: "stellar-system", name: "stellar-peers" },
-      ...(options.timing ? { timing: options.timing } : {}),
+      timing: options.timing ?? defaultElectionTiming,
       ...(options.isCandidate ? { isCandidate: options.isCandidate } : {}),
       ...(options.heartbeat ? { heartbeat: options.heartbeat } : {}),
       onChange: (leadership) => this.reported.push(leadership),

@@ -15,6 +15,7 @@ describe("a host", () => {
 
   const resolve = (host: string, signal = AbortSignal.timeout(60_000)) =>
     resolveHost(host, signal, {
+      family: 4,
       sources: {
         hosts: join(folder, "hosts"),
         resolvConf: join(folder, "resolv.conf"),

@@ -6,6 +6,7 @@
  */
 import { once } from "node:events";
 import { parseArgs } from "node:util";
+import { defaultElectionTiming } from "../../../lib/kube/election/electionTiming.ts";
 import { HttpKubeApi } from "../../../lib/kube/http/HttpKubeApi.ts";
 import { LeaderElector } from "../../../lib/kube/election/LeaderElector.ts";
 import { loadKubeConnection } from "../../../lib/kube/loadKubeConnection.ts";
@@ -34,6 +35,7 @@ async function runCandidate(candidate: string): Promise<void> {
     clock,
     random,
     log: createLog({ level: "error", base: { candidate }, context: () => ({}) }),
+    timing: defaultElectionTiming,
     lease: { namespace, name },
     identity: candidate,
     // Agents may not create the Lease, but client-go does. The election is otherwise the same.

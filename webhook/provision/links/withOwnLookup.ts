@@ -2,22 +2,18 @@ import { isIP, type LookupFunction } from "node:net";
 import { callbackify } from "node:util";
 import type { KubeConnection } from "../../../lib/kube/KubeConnection.ts";
 import type { Clock } from "../../../lib/runtime/Clock.ts";
-import type { resolveHost } from "../../../lib/runtime/resolveHost.ts";
+import { type NameSources, resolveHost } from "../../../lib/runtime/resolveHost.ts";
 import { withDeadline } from "../../../lib/runtime/withDeadline.ts";
 
 /** Milliseconds. If only one address family gets an answer, this leaves half of a request's deadline to connect. */
 const deadline = 5_000;
 
-async function resolveBoth(
-  host: string,
-  clock: Clock,
-  resolve: typeof resolveHost,
-): Promise<readonly string[]> {
+async function resolveBoth(host: string, clock: Clock, sources: NameSources): Promise<readonly string[]> {
   try {
     // Node passes no signal to a lookup.
     const { signal } = new AbortController();
     const attempts = ([4, 6] as const).map((family) =>
-      withDeadline(clock, deadline, signal, (inner) => resolve(host, inner, { family })),
+      withDeadline(clock, deadline, signal, (inner) => resolveHost(host, inner, { family, sources })),
     );
     const results = await Promise.allSettled(attempts);
     const found = results.flatMap((result) => (result.status === "fulfilled" ? result.value : []));
@@ -29,14 +25,14 @@ async function resolveBoth(
   }
 }
 
-/** Resolves the server's name with `resolve`, not getaddrinfo, so that a DNS server that hangs delays no other link. */
+/** Resolves the server's name with resolveHost, not getaddrinfo, so that a DNS server that hangs delays no other link. */
 export function withOwnLookup(
   connection: KubeConnection,
   clock: Clock,
-  resolve: typeof resolveHost,
+  sources: NameSources,
 ): KubeConnection {
   const lookup: LookupFunction = (host, { all }, done) => {
-    callbackify(() => resolveBoth(host, clock, resolve))((error, found) => {
+    callbackify(() => resolveBoth(host, clock, sources))((error, found) => {
       const addresses = (error ? [] : found).map((address) => ({ address, family: isIP(address) }));
       done(error, all ? addresses : (addresses[0]?.address ?? ""), addresses[0]?.family);
     });

@@ -3,7 +3,6 @@ import { devNull } from "node:os";
 import { it } from "node:test";
 import { HttpKubeApi } from "../../../../lib/kube/http/HttpKubeApi.ts";
 import { systemClock as clock } from "../../../../lib/runtime/Clock.ts";
-import { resolveHost } from "../../../../lib/runtime/resolveHost.ts";
 import { withOwnLookup } from "../../../../webhook/provision/links/withOwnLookup.ts";
 import { DnsServer } from "../../../lab/servers/DnsServer.ts";
 import { MemoryApi } from "../../../lab/memory-api/MemoryApi.ts";
@@ -27,9 +26,7 @@ it("a link reaches its server by name beside links whose DNS never answers, whic
       invalidate: () => undefined,
     };
     const sources = { hosts: devNull, resolvConf: devNull, servers: [dns.address] };
-    const resolve: typeof resolveHost = (host, signal, options) =>
-      resolveHost(host, signal, { ...options, sources });
-    const api = new HttpKubeApi({ connection: withOwnLookup(connection, clock, resolve), clock });
+    const api = new HttpKubeApi({ connection: withOwnLookup(connection, clock, sources), clock });
     const list = { apiVersion: "v1", kind: "ConfigMap", namespace: "a", name: "b" };
     return api.get(list, { signal: t.signal, deadline: 60_000 }).finally(() => api.close());
   }

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { afterEach, describe, it } from "node:test";
 import { labels } from "../../../../lib/contract/names.ts";
 import { ApiError } from "../../../../lib/kube/ApiError.ts";
+import { defaultElectionTiming } from "../../../../lib/kube/election/electionTiming.ts";
 import { LeaderElector } from "../../../../lib/kube/election/LeaderElector.ts";
 import type { KubeApi, WriteOptions } from "../../../../lib/kube/KubeApi.ts";
 import type { KubeObject } from "../../../../lib/kube/KubeObject.ts";
@@ -79,6 +80,7 @@ class Replica {
       clock,
       random: systemRandom,
       log: this.log,
+      timing: defaultElectionTiming,
       lease: { namespace: "stellar-system", name: "provisioner" },
       identity,
       create: true,
