@@ -14,11 +14,11 @@ export interface Refusal {
   readonly cause: RefusalCause;
   /** The last cause that two dials in a row had: Core also counts refusals of its own dials. */
   readonly confirmed: RefusalCause | undefined;
-  /** The number of dials that were measured. */
-  readonly count: number;
-  /** The number of outbound peers after the last one. */
-  readonly outbound: number;
-  /** When the first and the last one ended, in monotonic milliseconds. */
+  /** The last dial was the first, or the first to contradict the confirmed cause. */
+  readonly needsSecondDial: boolean;
+  /** The most outbound peers that Core has had. If it refuses because they are full, these are its slots. */
+  readonly slots: number;
+  /** When the first and the last dial ended, in monotonic milliseconds. */
   readonly firstAt: number;
   readonly lastAt: number;
 }
@@ -69,8 +69,8 @@ export class Refusals {
     this.#refusals.set(peerString, {
       cause,
       confirmed: last?.cause === cause ? cause : last?.confirmed,
-      count: (last?.count ?? 0) + 1,
-      outbound: after.outbound,
+      needsSecondDial: !last || (last.cause === last.confirmed && cause !== last.cause),
+      slots: this.#mostOutbound,
       firstAt: last?.firstAt ?? now,
       lastAt: now,
     });

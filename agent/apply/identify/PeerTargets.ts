@@ -136,6 +136,7 @@ export class PeerTargets {
       const answering = answers.findIndex(({ failure, value }) => value !== undefined && !failure);
       const [address, id] = [addresses[answering], answers[answering]?.value];
       const direct = podAddresses.get(peer.peerString) ?? (peer.external === true ? "" : peer.peerString);
+      const [atAddress, withId] = [pick(addresses, byAddress), pick(ids, byId)];
       return {
         peer,
         tenants: [...new Set(query.entriesAt.get(peer.peerString)?.map(tenantOf))],
@@ -146,7 +147,8 @@ export class PeerTargets {
           address === undefined || id === undefined
             ? undefined
             : { address, id, since: this.#ids.since(idKey(peer, address)) },
-        connection: pick(addresses, byAddress) ?? pick(ids, byId),
+        // A pod that Core reaches through a Service may still call from its own address.
+        connection: atAddress?.authenticated === true ? atAddress : (withId ?? atAddress),
         nodeId: byAddress.get(direct)?.id || answers[addresses.indexOf(direct)]?.value,
         isSelf: this.#isSelf(peer, addresses, ids),
         answers: ids.length > 0 && problem === undefined,

@@ -242,7 +242,9 @@ export class StaleConnections {
     };
     const same = listing.others.find((other) => isSameValidator(other, former.peer));
     // The pod of a Deployment returns under another name.
-    const renamed = this.#unconnected.filter((other) => tenantOf(other) === tenantOf(former.peer));
+    const renamed = this.#unconnected.filter(
+      (other) => tenantOf(other) === tenantOf(former.peer) && listing.entriesAt.has(other.peerString),
+    );
     const candidates = (same ? [same] : renamed).filter((other) => !isNamed(other));
     if (candidates.length === 0) return undefined;
     const isOldAlive = ask(former.podAddress);

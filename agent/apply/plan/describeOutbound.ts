@@ -15,7 +15,7 @@ function hostOf(address: string): string {
 const privateAddress = /^(10|192\.168|172\.(1[6-9]|2\d|3[01])|100\.(6[4-9]|[7-9]\d|1[01]\d|12[0-7]))\./;
 
 interface KnownPeers extends Pick<ChosenPeers, "peers" | "podAddresses"> {
-  /** False if a validator may be missing from the peers, or the agent does not ask it for its node id. */
+  /** False if a validator may be missing from the peers, or the agent goes on without its node id. */
   readonly knowsAll: boolean;
 }
 

@@ -107,15 +107,18 @@ function decideRoom(
   const { history, now, settings, snapshot } = input;
   const { core, nodeId, peering, targets } = snapshot;
   const isPreferred = (id: string): boolean => history.dropBackoff.isPreferred(id);
-  const knowsAll = peering.chosen?.source === "picture" && peering.planned.length === peering.others.length;
+  // If Core reaches a validator through a Service, only its node id identifies the connection.
+  const unidentified = targets.filter(
+    (other) => awaitsAnswer(other) && !staleConnectionOf(other.peer.peerString, snapshot.stale),
+  );
+  const knowsAll =
+    peering.chosen?.source === "picture" &&
+    peering.planned.length === peering.others.length &&
+    unidentified.every(({ peer }) => isOwn(peer, input));
   const known = { peers: [], ...peering.chosen, knowsAll };
   const outbound = describeOutbound(core.connections, known, targets, isPreferred);
   const hasNewcomer = outbound.some(({ ageSeconds, isListed }) => !isListed && ageSeconds < tenantsTurn);
-  // If Core reaches a validator through a Service, only its node id identifies the connection.
-  const isUnidentified = (other: PeerTarget): boolean =>
-    awaitsAnswer(other) &&
-    (hasNewcomer || isOwn(other.peer, input)) &&
-    !staleConnectionOf(other.peer.peerString, snapshot.stale);
+  const isAwaited = unidentified.some(({ peer }) => hasNewcomer || isOwn(peer, input));
   const isDialing = target.connection !== undefined || refusal.cause !== "slots-full";
   return decideDrop({
     cause: "slots-full",
@@ -125,11 +128,11 @@ function decideRoom(
     ownId: nodeId,
     isOwnNamespace: isOwn(target.peer, input),
     quorumSet: history.quorumSet,
-    slots: refusal.outbound,
+    slots: refusal.slots,
     outbound,
     sinceFirst: now - refusal.firstAt,
     sinceLast: now - refusal.lastAt,
-    isUnsettled: isDialing || history.dropBackoff.isWaiting || targets.some(isUnidentified),
+    isUnsettled: isDialing || history.dropBackoff.isWaiting || isAwaited,
   });
 }
 

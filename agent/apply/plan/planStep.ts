@@ -63,7 +63,7 @@ function planMeasurement(
         !connection &&
         !stale.some((each) => each.connection.address === answer?.address) &&
         !staleConnectionOf(peerString, stale) &&
-        (refusals.get(peerString)?.count ?? 0) < 2,
+        (refusals.get(peerString)?.needsSecondDial ?? true),
     );
   const peer = target && nextDialAddress(target, attempts, stale);
   return peer && { do: "dial", peer };

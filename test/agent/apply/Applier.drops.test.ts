@@ -151,6 +151,69 @@ describe("an agent whose Core has no free outbound slot", () => {
       assert.deepEqual(scene.states(), { v2: "connected", v3: "connected" });
     });
 
+  it("keeps a validator's connection through a Service while its pod also calls", async () => {
+    const [service, sibling] = ["10.96.0.2:11625", makeValidator(2)];
+    const call = { address: sibling.peerString, direction: "inbound", id: "", authenticated: false } as const;
+    let isCalling = false;
+    const wrap: Crowding["wrap"] = (core) => ({
+      peers: async (signal) => {
+        const result = await core.peers(signal);
+        if (!result.ok || !isCalling) return result;
+        return { ...result, value: { ...result.value, connections: [...result.value.connections, call] } };
+      },
+    });
+    await crowded({ siblings: { quorumMember: false }, wrap });
+    scene.network.route(service, () => sibling.peerString);
+    const outbound = scene.network.connectionsOf(scene.core).find((each) => each.direction === "outbound");
+    assert.ok(outbound);
+    scene.network.disconnect(scene.core, outbound.other);
+    scene.network.connect(scene.core, service);
+    await scene.clock.advance(1_000);
+    await scene
+      .publish([makeValidator(1), sibling])
+      .run()
+      .clock.advance(minute);
+    isCalling = true;
+    await scene.publish().clock.advance(15_000);
+    assert.ok(!dropped().includes(service), dropped().join());
+    assert.deepEqual(scene.states(), { v2: "connected", v3: "connected" });
+  });
+
+  it("keeps the Service connection of another namespace's validator that it has yet to identify", async () => {
+    const [service, tenant] = ["10.96.0.3:11625", makeValidator(3, { namespace: "tenant" })];
+    await crowded({ siblings: { quorumMember: false } });
+    scene.network.route(service, () => tenant.peerString);
+    const outbound = scene.network.connectionsOf(scene.core).find((each) => each.direction === "outbound");
+    assert.ok(outbound);
+    scene.network.disconnect(scene.core, outbound.other);
+    scene.network.connect(scene.core, service);
+    await scene.clock.advance(10_000);
+    // The agent asks for a node id only after a dial has failed, and this dial hangs.
+    scene.network.addSilent(tenant.peerString);
+    scene.publish([makeValidator(1), makeValidator(2), tenant]).run();
+    await scene.clock.advance(8_000);
+    assert.deepEqual([peer("v2")?.state, dropped().includes(service)], ["connected", false]);
+  });
+
+  it("makes room after the first dial that shows full slots, if the other Core refused before", async () => {
+    // With a quorum of callers, Core is healthy, and each dial waits longer than the last.
+    await crowded({ validators: 2 });
+    const sibling = scene.other(2);
+    for (const caller of [3, 4].map((index) => scene.join(makeValidator(index), { passive: true })))
+      scene.network.connect(caller, scene.core.address);
+    const dials = () => scene.dialed().length;
+    scene.core.database.bans.add(sibling.key);
+    await scene
+      .publish()
+      .run()
+      .clock.advance(5 * minute);
+    assert.deepEqual(why("v2"), ["remote-refuses", undefined]);
+    scene.core.database.bans.clear();
+    for (const before = dials(); dials() === before;) await scene.clock.advance(1_000);
+    await scene.clock.advance(5_000);
+    assert.deepEqual(scene.states(), { v2: "connected" });
+  });
+
   it("drops nothing while the quorum set can't be read", async () => {
     await crowded({ wrap: () => ({ quorumSet: async () => coreFailure("unreadable", "no set") }) });
     scene.publish().run();
@@ -321,6 +384,20 @@ describe("an agent whose peer returns at a new address", () => {
     assert.deepEqual([dropped(), why("v2")], [[], ["shared-id", undefined]]);
     const pods = ["validators/v2-0", "validators/v2-0 at 10.0.0.2:11625"];
     assert.deepEqual(scene.status().sharedNodeIds, [{ nodeId: "v2", pods }]);
+  });
+
+  it("drops the dead connection with a pod that vanished just after it replaced a copy", async () => {
+    await connected("dead");
+    const second = scene.join(moved, { key: "v2", passive: true });
+    await scene.publish([makeValidator(1), moved, makeValidator(3)]).clock.advance(minute);
+    scene.other(2).stop();
+    scene.network.connect(scene.core, moved.peerString);
+    await scene.clock.advance(100);
+    scene.network.vanish(second);
+    await scene.publish([makeValidator(1), makeValidator(3)]).clock.advance(5_000);
+    replace(makeValidator(2, { ip: "10.0.2.2" }));
+    await scene.clock.advance(3_000);
+    assert.deepEqual(dropped(), [moved.peerString]);
   });
 
   it("drops nothing if the new pod has another node id", async () => {
