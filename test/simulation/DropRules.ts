@@ -39,6 +39,8 @@ interface Attempt {
   /** The start of the agent's Core. After a restart its configuration may differ, so the agent tries again. */
   readonly startedOn: string;
   helped: boolean;
+  /** The validator's Core was cut off, stopped or restarted meanwhile, so the drop may have connected it. */
+  isExcused: boolean;
 }
 
 /** A Core that a pod of the cluster runs or ran. */
@@ -116,14 +118,17 @@ export class DropRules {
     const { startedOn } = core;
     const attempts = this.#attempts.get(agent)?.filter((each) => each.startedOn === startedOn) ?? [];
     const inVain = attempts.filter(
-      (each) => each.wanted === wanted && !each.helped && each.at > time.now() - flapWindow,
+      (each) =>
+        each.wanted === wanted && !each.helped && !each.isExcused && each.at > time.now() - flapWindow,
     );
     if (inVain.length >= mostInVain) rules.violated(`${what} again, after ${inVain.length} drops in vain`);
-    const attempt = { at: time.now(), wanted, startedOn, helped: false };
+    const attempt = { at: time.now(), wanted, startedOn, helped: false, isExcused: false };
+    const { tracking } = wanted;
     this.#attempts.set(agent, [...attempts, attempt]);
     // A connection that comes and is evicted at once is no help.
     time.after(helpsWithin, () => {
       attempt.helped = core.options.network.connectionsOf(core).some(({ other }) => other === wanted);
+      attempt.isExcused = wanted.tracking !== tracking || !this.#world.cluster.network.coreAt(wanted.address);
     });
   }
 

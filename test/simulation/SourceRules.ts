@@ -201,16 +201,21 @@ export class SourceRules {
 }
 
 /** The mounted list's addresses on the pod's network, excluding the pod's own; undefined if the list is unreadable. */
-function mountedAddresses({ identity }: SimulatedAgent, pod: ValidatorPod): string | undefined {
+function mountedAddresses(agent: SimulatedAgent, pod: ValidatorPod): string | undefined {
   const { core, ip, mounted, network } = pod;
   const { peersJson, revision } = configMapKeys;
   if (mounted?.[peersJson] === undefined || mounted[revision] === undefined) return undefined;
   const parsed = readList(mounted);
   if (!parsed.ok || core.passphrase !== network.passphrase) return undefined;
   const names = new Set([network.name, networkOf(network.passphrase)]);
-  const isOwn = ({ namespace, pod: name }: Peer): boolean => identity.startsWith(`${namespace}/${name}/`);
+  const isOwn = ({ namespace, pod: name }: Peer): boolean =>
+    agent.identity.startsWith(`${namespace}/${name}/`);
+  // To a validator without a label for its network, a name alone says nothing.
+  const isUnnamed = agent.status().apply.network === networkOf(network.passphrase);
+  const isKnown = (peer: Peer): boolean =>
+    !isUnnamed || peer.networkPassphrase !== undefined || peer.network === networkOf(network.passphrase);
   return parsed.document.peers
-    .filter((peer) => names.has(peer.network) && peer.ip !== ip && !isOwn(peer))
+    .filter((peer) => names.has(peer.network) && isKnown(peer) && peer.ip !== ip && !isOwn(peer))
     .map(({ peerString }) => peerString)
     .join();
 }

@@ -135,10 +135,15 @@ export const coreFaults = {
       { state: "Joining SCP" },
       { state: "Booting" },
     ]);
+    // A passphrase changes only with a restart.
+    const say = (next: CoreModel["script"]): void => {
+      const { passphrase } = core.script;
+      core.script = { ...next, ...(passphrase !== undefined && { passphrase }) };
+    };
     return {
       what: `the Core of ${name} says ${JSON.stringify(script)}`,
-      begin: () => void (core.script = script),
-      end: () => void (core.script = {}),
+      begin: () => say(script),
+      end: () => say({}),
     };
   }),
 };

@@ -43,7 +43,8 @@ async function unsettledLeaders(world: World): Promise<readonly string[]> {
   }
   const watchers = world.cluster.running().filter(({ validator }) => validator.watches);
   const isWatcher = watchers.some(({ pod }) => pod.agent?.status().leadership.role === "leading");
-  if (isWatcher && world.cluster.truth.current.size > 0) found.push("a Core that is no validator leads");
+  const hasValidator = world.cluster.running().length > watchers.length;
+  if (isWatcher && hasValidator) found.push("a Core that is no validator leads");
   const provisioners = world.webhooks.filter(({ provisioner }) => provisioner.status().leading);
   if (provisioners.length !== 1) found.push(`${provisioners.length} provisioners lead`);
   const failed = provisioners.flatMap(({ provisioner }) => provisioner.status().failed);

@@ -1,6 +1,7 @@
 import { defaultElectionTiming } from "../../lib/kube/election/electionTiming.ts";
 import type { Lease } from "../../lib/kube/election/Lease.ts";
 import type { ConfigMap } from "../../lib/kube/KubeObject.ts";
+import type { CoreModel } from "../lab/fake-core/CoreModel.ts";
 import { peersObjects } from "../lab/peersObjects.ts";
 import { coreFaults } from "./coreFaults.ts";
 import { describeCores } from "./describeCores.ts";
@@ -18,6 +19,7 @@ import { readList } from "./readList.ts";
 import type { SimulatedAgent } from "./SimulatedAgent.ts";
 import { protection } from "./storedFaults.ts";
 import { fairWeather } from "../lab/simulated/Weather.ts";
+import type { ValidatorPod } from "./Validator.ts";
 import { World } from "./World.ts";
 
 const period = 1_000;
@@ -101,6 +103,9 @@ const delivery = 8_000;
 /** The longest further recovery time while Cores beside public peers regroup, or a late list is on its way. */
 const longestWait = 180_000;
 
+/** Time for Core to fill a free outbound slot: five of its ticks. */
+const refilling = 15_000;
+
 const step = 1_000;
 
 /** Probability that the last fault restarts all Cores with empty peer tables. */
@@ -121,6 +126,7 @@ export async function simulate(seed: number): Promise<Outcome> {
   await settle(world);
   const ended = time.now();
   await recover(world, ended + recovery);
+  await awaitSlots(world);
   for (const what of await findUnsettled(world)) rules.violated(`60 s after the last fault: ${what}`);
   if (rules.violations.length > 0) describeCores(world);
   for (const process of world.processes()) process.kill();
@@ -139,6 +145,7 @@ async function recover(world: World, until: number): Promise<void> {
   const { cluster, rules, time } = world;
   const dialedAgain = 2 * until - recovery - beginning;
   let namedBy: number | undefined;
+  let electedBy: number | undefined;
   for (let end = until; time.now() < end;) {
     const { publications } = rules;
     const missing = missingPairs(world);
@@ -162,9 +169,27 @@ async function recover(world: World, until: number): Promise<void> {
       namedBy ??= time.now() + toName;
       end = Math.max(end, Math.min(namedBy, time.now() + 5 * step));
     }
-    if (left <= step && (await isProtected(world)))
-      end = Math.max(end, Math.min(until + protection, time.now() + 5 * step));
+    if (left <= step && (await isProtected(world))) {
+      electedBy ??= time.now() + protection;
+      end = Math.max(end, Math.min(electedBy, time.now() + 5 * step));
+    }
   }
+}
+
+/**
+ * Beside public peers, a Core may free an outbound slot at any time. That promises a connection only if it stays free,
+ * so the fleet is not judged in the seconds before Core fills it again.
+ */
+async function awaitSlots(world: World): Promise<void> {
+  const { cluster, peering, time } = world;
+  const hasFreeSlot = ({ core }: ValidatorPod): boolean =>
+    peering.isCrowded(core) &&
+    cluster.network.connectionsOf(core).filter(({ direction }) => direction === "outbound").length <
+      core.outboundSlots;
+  const isOpen = (): boolean => isUnreached(world) || missingConnections(world).length > 0;
+  const end = time.now() + refilling;
+  while (time.now() < end && isOpen() && cluster.running().some(({ pod }) => hasFreeSlot(pod)))
+    await time.runUntil(time.now() + step);
 }
 
 /** Core may end a connection at any time, as for a preferred peer. Its agent sees that at its next check. */
@@ -172,14 +197,16 @@ function missingPairs(world: World): readonly string[] {
   return missingConnections(world).map(({ from, to }) => `${from.validator.name} ${to.validator.name}`);
 }
 
-/** The milliseconds that the leader may need to correct the names of networks in the list; 0 if they are right. */
+/** The milliseconds that agents may need to find out the networks of unlabeled validators; 0 if they have. */
 async function timeToName(world: World): Promise<number> {
   const list = readList((await world.read<ConfigMap>(peersObjects.configMap.namespace))?.data ?? {});
   const misnamed = list.ok ? misnamedEntries(world, list.document.peers) : [];
-  return Math.max(
-    0,
-    ...misnamed.map(({ core }) => (core.passphrases.length > 1 ? naming.changed : naming.first)),
+  const hasChanged = ({ passphrases }: CoreModel): boolean => passphrases.length > 1;
+  const isMistaken = missingConnections(world).some(
+    ({ to }) => hasChanged(to.pod.core) && world.cluster.truth.unnamed.has(to.pod.core.address),
   );
+  if (isMistaken || misnamed.some(({ core }) => hasChanged(core))) return naming.changed;
+  return misnamed.length > 0 ? naming.first : 0;
 }
 
 /** True while the Lease has an edited duration. The next holder restores the default. */
