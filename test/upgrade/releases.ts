@@ -19,6 +19,7 @@ export const releases: readonly Release[] = [
   { commit: "0eaf7cd", certManager: "webhook.certManager.enabled=true", links: false, needsRegistry: false },
   { commit: "d31ee33", certManager: "webhook.tls.source=cert-manager", links: true, needsRegistry: true },
   { commit: "aad228b", links: true, needsRegistry: true },
+  { commit: "4c4cf53", links: true, needsRegistry: true },
 ];
 
 /** The chart and the bundles of one version. */
