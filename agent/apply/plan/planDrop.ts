@@ -78,6 +78,14 @@ function awaitsAnswer(target: PeerTarget): boolean {
   return isMissing && !answer && (problem === undefined || isRechecked);
 }
 
+/** True if every validator that may be on Core's network is planned, so that the agent asks each for its node id. */
+function asksAll({ peering: { basis, chosen, others, planned }, targets }: Snapshot): boolean {
+  const isUndecided =
+    targets.some(({ isAwaited }) => isAwaited === true) ||
+    [...(basis?.excluded?.values() ?? [])].some((why) => why !== "elsewhere");
+  return chosen?.source === "picture" && planned.length === others.length && !isUndecided;
+}
+
 function assessStale(
   { connection, verdict }: StaleConnection,
   peer: AnyPeer,
@@ -111,14 +119,11 @@ function decideRoom(
   const unidentified = targets.filter(
     (other) => awaitsAnswer(other) && !staleConnectionOf(other.peer.peerString, snapshot.stale),
   );
-  const knowsAll =
-    peering.chosen?.source === "picture" &&
-    peering.planned.length === peering.others.length &&
-    unidentified.every(({ peer }) => isOwn(peer, input));
+  const knowsAll = asksAll(snapshot) && unidentified.every(({ peer }) => isOwn(peer, input));
   const known = { peers: [], ...peering.chosen, knowsAll };
   const outbound = describeOutbound(core.connections, known, targets, isPreferred);
   const hasNewcomer = outbound.some(({ ageSeconds, isListed }) => !isListed && ageSeconds < tenantsTurn);
-  const isAwaited = unidentified.some(({ peer }) => hasNewcomer || isOwn(peer, input));
+  const awaitsId = unidentified.some(({ peer }) => hasNewcomer || isOwn(peer, input));
   const isDialing = target.connection !== undefined || refusal.cause !== "slots-full";
   return decideDrop({
     cause: "slots-full",
@@ -132,7 +137,7 @@ function decideRoom(
     outbound,
     sinceFirst: now - refusal.firstAt,
     sinceLast: now - refusal.lastAt,
-    isUnsettled: isDialing || history.dropBackoff.isWaiting || isAwaited,
+    isUnsettled: isDialing || history.dropBackoff.isWaiting || awaitsId,
   });
 }
 

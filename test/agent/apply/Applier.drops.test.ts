@@ -179,21 +179,26 @@ describe("an agent whose Core has no free outbound slot", () => {
     assert.deepEqual(scene.states(), { v2: "connected", v3: "connected" });
   });
 
-  it("keeps the Service connection of another namespace's validator that it has yet to identify", async () => {
-    const [service, tenant] = ["10.96.0.3:11625", makeValidator(3, { namespace: "tenant" })];
-    await crowded({ siblings: { quorumMember: false } });
-    scene.network.route(service, () => tenant.peerString);
-    const outbound = scene.network.connectionsOf(scene.core).find((each) => each.direction === "outbound");
-    assert.ok(outbound);
-    scene.network.disconnect(scene.core, outbound.other);
-    scene.network.connect(scene.core, service);
-    await scene.clock.advance(10_000);
-    // The agent asks for a node id only after a dial has failed, and this dial hangs.
-    scene.network.addSilent(tenant.peerString);
-    scene.publish([makeValidator(1), makeValidator(2), tenant]).run();
-    await scene.clock.advance(8_000);
-    assert.deepEqual([peer("v2")?.state, dropped().includes(service)], ["connected", false]);
-  });
+  for (const [whose, entry] of [
+    ["another namespace's", { namespace: "tenant" }],
+    ["an unlabeled", { network: "" }],
+  ] as const)
+    it(`keeps the Service connection of ${whose} validator that it has yet to identify`, async () => {
+      const [service, silent] = ["10.96.0.3:11625", makeValidator(3, entry)];
+      await crowded({ siblings: { quorumMember: false } });
+      scene.network.route(service, () => silent.peerString);
+      const outbound = scene.network.connectionsOf(scene.core).find((each) => each.direction === "outbound");
+      assert.ok(outbound);
+      scene.network.disconnect(scene.core, outbound.other);
+      scene.network.connect(scene.core, service);
+      await scene.clock.advance(10_000);
+      // Each dial and each question to the pod's own address hangs.
+      scene.network.route(silent.peerString, () => "10.9.9.9:11625");
+      scene.network.addSilent(silent.peerString);
+      scene.publish([makeValidator(1), makeValidator(2), silent]).run();
+      await scene.clock.advance(8_000);
+      assert.deepEqual([peer("v2")?.state, dropped().includes(service)], ["connected", false]);
+    });
 
   it("makes room after the first dial that shows full slots, if the other Core refused before", async () => {
     // With a quorum of callers, Core is healthy, and each dial waits longer than the last.
