@@ -103,9 +103,6 @@ const delivery = 8_000;
 /** The longest further recovery time while Cores beside public peers regroup, or a late list is on its way. */
 const longestWait = 180_000;
 
-/** Time for Core to fill a free outbound slot: five of its ticks. */
-const refilling = 15_000;
-
 const step = 1_000;
 
 /** Probability that the last fault restarts all Cores with empty peer tables. */
@@ -126,7 +123,7 @@ export async function simulate(seed: number): Promise<Outcome> {
   await settle(world);
   const ended = time.now();
   await recover(world, ended + recovery);
-  await awaitSlots(world);
+  await awaitNextChecks(world);
   for (const what of await findUnsettled(world)) rules.violated(`60 s after the last fault: ${what}`);
   if (rules.violations.length > 0) describeCores(world);
   for (const process of world.processes()) process.kill();
@@ -177,18 +174,21 @@ async function recover(world: World, until: number): Promise<void> {
 }
 
 /**
- * Beside public peers, a Core may free an outbound slot at any time. That promises a connection only if it stays free,
- * so the fleet is not judged in the seconds before Core fills it again.
+ * Beside public peers, Cores free slots and connect by themselves at any time. A slot that is free for seconds promises
+ * no connection, and an agent sees a new one at its next check. The fleet is not judged in between.
  */
-async function awaitSlots(world: World): Promise<void> {
+async function awaitNextChecks(world: World): Promise<void> {
   const { cluster, peering, time } = world;
-  const hasFreeSlot = ({ core }: ValidatorPod): boolean =>
-    peering.isCrowded(core) &&
-    cluster.network.connectionsOf(core).filter(({ direction }) => direction === "outbound").length <
-      core.outboundSlots;
+  const isChanging = ({ core }: ValidatorPod): boolean => {
+    const connections = cluster.network.connectionsOf(core);
+    const isFree =
+      connections.filter(({ direction }) => direction === "outbound").length < core.outboundSlots;
+    const isRecent = connections.some(({ authenticatedAt }) => authenticatedAt > time.now() - afterCatchUp);
+    return peering.isCrowded(core) && (isFree || isRecent);
+  };
   const isOpen = (): boolean => isUnreached(world) || missingConnections(world).length > 0;
-  const end = time.now() + refilling;
-  while (time.now() < end && isOpen() && cluster.running().some(({ pod }) => hasFreeSlot(pod)))
+  const end = time.now() + 2 * afterCatchUp;
+  while (time.now() < end && isOpen() && cluster.running().some(({ pod }) => isChanging(pod)))
     await time.runUntil(time.now() + step);
 }
 
