@@ -12,8 +12,8 @@ import { type Endpoint, type Labels, type PodMonitor, relabelConfigs } from "./r
 
 export const prometheus = findTool("prometheus");
 
-/** Milliseconds between scrapes, and their timeout. */
-const interval = 1_000;
+/** Milliseconds between scrapes. It is also their timeout, which a busy machine must meet for all pods at once. */
+const interval = 5_000;
 
 export interface Pod {
   /** The labels that the operator gives its target. */
