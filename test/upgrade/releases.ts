@@ -12,6 +12,8 @@ export interface Release {
   readonly links: boolean;
   /** Its chart installs only with a registry. */
   readonly needsRegistry: boolean;
+  /** Its pods have DROP_PEERS. */
+  readonly dropsPeers?: true;
 }
 
 /** Every released commit. A new release is one more line. */
@@ -19,7 +21,7 @@ export const releases: readonly Release[] = [
   { commit: "0eaf7cd", certManager: "webhook.certManager.enabled=true", links: false, needsRegistry: false },
   { commit: "d31ee33", certManager: "webhook.tls.source=cert-manager", links: true, needsRegistry: true },
   { commit: "aad228b", links: true, needsRegistry: true },
-  { commit: "4c4cf53", links: true, needsRegistry: true },
+  { commit: "4c4cf53", links: true, needsRegistry: true, dropsPeers: true },
 ];
 
 /** The chart and the bundles of one version. */

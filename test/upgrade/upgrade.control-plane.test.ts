@@ -74,13 +74,13 @@ async function upgradeScenario(scene: UpgradeScene, release: Release, certManage
     await fleet.elect("alpha");
     await fleet.move("beta", next);
     if (process.env["UPGRADE_TO"]) return;
-    await holds("only the new pod may drop peers", async () => {
+    await holds("only pods that were created with the setting may drop peers", async () => {
       const dropping = (await scene.status()).agents.filter(
         (one) => one.answers && one.drops?.setting === "auto",
       );
       assert.deepEqual(
         dropping.map(({ pod }) => pod),
-        [`${namespace}/beta-0`],
+        (release.dropsPeers ? everyone.toSorted() : ["beta"]).map((name) => `${namespace}/${name}-0`),
       );
     });
   });
