@@ -50,18 +50,21 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: "an old picture is published",
+    seed: 167,
     file: "agent/publish/PublishingTerm.ts",
     find: "if (!current || age >= freshFor)",
     replace: "if (!current)",
   },
   {
     name: "a list that shrinks is published at once",
+    seed: 47,
     file: "agent/publish/planPublication.ts",
     find: "if (stored.count === undefined || count * 2 >= stored.count) return undefined;",
     replace: "return undefined;",
   },
   {
     name: "another writer's edit is left as it is",
+    seed: 91,
     file: "agent/publish/planPublication.ts",
     find: "entries.every(([key, value]) => stored.data[key] === value)",
     replace: "entries.length > 0",
@@ -120,6 +123,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: "dials only when isolated or healthy",
+    seed: 26,
     file: "agent/apply/plan/planStep.ts",
     find: ".filter(({ connection }) => !connection)",
     replace:
@@ -169,18 +173,21 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: "a list from before the picture's proof counts",
+    seed: 141,
     file: "agent/apply/choose/choosePeers.ts",
     find: "if (mounted && isPublished && view && mounted.receivedAt > view.provenAt)",
     replace: "if (mounted && view)",
   },
   {
     name: "a list that nobody published counts",
+    seed: 1246,
     file: "agent/apply/choose/choosePeers.ts",
     find: "const isPublished = (mounted?.document.revision.epoch ?? 0) > 0;",
     replace: "const isPublished = true;",
   },
   {
     name: "the mounted list never counts",
+    seed: 167,
     file: "agent/apply/choose/choosePeers.ts",
     find: "if (mounted && isPublished && view && mounted.receivedAt > view.provenAt)",
     replace: "if (mounted && isPublished && view && mounted.receivedAt > Infinity)",
@@ -193,18 +200,21 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: "a stale picture counts for ever",
+    seed: 167,
     file: "agent/apply/choose/PeerSelection.ts",
     find: "const fresh = this.#staleSince === undefined || this.#graceLeft() > 0;",
     replace: "const fresh = this.#staleSince === undefined || this.#graceLeft() > -Infinity;",
   },
   {
     name: "an agent does not look whether its picture is fresh again",
+    seed: 171,
     file: "agent/apply/choose/PeerSelection.ts",
     find: 'if (this.#chosen.source !== "picture") return recheck;',
     replace: 'if (this.#chosen.source !== "picture") return Infinity;',
   },
   {
     name: "a leader is needed to dial",
+    seed: 26,
     file: "agent/Agent.ts",
     find: "selection: this.#selection,",
     replace:
@@ -291,7 +301,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: "no room is ever made",
-    seed: 2,
+    seed: 3,
     file: "agent/apply/plan/decideDrop.ts",
     find: 'if (input.cause === "slots-full") return makeRoom(input);',
     replace: 'if (input.cause === "slots-full") return { reason: "reserved" };',
