@@ -52,6 +52,14 @@ async function crowded(options: Crowding = {}): Promise<readonly string[]> {
   return knownPeers;
 }
 
+/** Core loses one outbound peer, and dials this address by itself. */
+function giveSlotTo(address: string): void {
+  const outbound = scene.network.connectionsOf(scene.core).find((each) => each.direction === "outbound");
+  assert.ok(outbound);
+  scene.network.disconnect(scene.core, outbound.other);
+  scene.network.connect(scene.core, address);
+}
+
 describe("an agent whose Core has no free outbound slot", () => {
   for (const slots of [3, 8])
     it(`drops one public peer of ${slots} for each sibling within 15 s, and none at rest`, async () => {
@@ -139,10 +147,7 @@ describe("an agent whose Core has no free outbound slot", () => {
       scene.publish([makeValidator(1), returning]).run();
       await scene.clock.advance(3 * minute);
       const core = scene.join(returning, { passive: true, quorumMember: false });
-      const outbound = scene.network.connectionsOf(scene.core).find((each) => each.direction === "outbound");
-      assert.ok(outbound);
-      scene.network.disconnect(scene.core, outbound.other);
-      scene.network.connect(scene.core, service);
+      giveSlotTo(service);
       await scene.clock.advance(1_000);
       assert.ok(scene.network.connectionsOf(scene.core).some(({ other }) => other === core));
       scene.publish([makeValidator(1), returning, makeValidator(3)]);
@@ -164,10 +169,7 @@ describe("an agent whose Core has no free outbound slot", () => {
     });
     await crowded({ siblings: { quorumMember: false }, wrap });
     scene.network.route(service, () => sibling.peerString);
-    const outbound = scene.network.connectionsOf(scene.core).find((each) => each.direction === "outbound");
-    assert.ok(outbound);
-    scene.network.disconnect(scene.core, outbound.other);
-    scene.network.connect(scene.core, service);
+    giveSlotTo(service);
     await scene.clock.advance(1_000);
     await scene
       .publish([makeValidator(1), sibling])
@@ -187,10 +189,7 @@ describe("an agent whose Core has no free outbound slot", () => {
       const [service, silent] = ["10.96.0.3:11625", makeValidator(3, entry)];
       await crowded({ siblings: { quorumMember: false } });
       scene.network.route(service, () => silent.peerString);
-      const outbound = scene.network.connectionsOf(scene.core).find((each) => each.direction === "outbound");
-      assert.ok(outbound);
-      scene.network.disconnect(scene.core, outbound.other);
-      scene.network.connect(scene.core, service);
+      giveSlotTo(service);
       await scene.clock.advance(10_000);
       // Each dial and each question to the pod's own address hangs.
       scene.network.route(silent.peerString, () => "10.9.9.9:11625");
