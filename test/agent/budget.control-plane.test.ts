@@ -1,12 +1,15 @@
 import assert from "node:assert/strict";
 import { after, before, describe, it } from "node:test";
 import { setTimeout as pass } from "node:timers/promises";
+import { systemClock as clock } from "../../lib/runtime/Clock.ts";
 import { useControlPlane } from "../control-plane/useControlPlane.ts";
 import { eventually, longPatience } from "../lab/eventually.ts";
 import { MeasuredLink } from "../lab/scenes/MeasuredLink.ts";
 import { AgentsOnServer } from "../lab/fleet/AgentsOnServer.ts";
 import { AuditLog } from "../lab/fleet/AuditLog.ts";
 import type { AuditedRequest } from "../lab/fleet/AuditLog.ts";
+import { EventCountingApi } from "../lab/fleet/EventCountingApi.ts";
+import { RunningAgent } from "../lab/fleet/RunningAgent.ts";
 import { readServerMetrics } from "../lab/fleet/ServerMetrics.ts";
 import type { ServerCount } from "../lab/fleet/ServerMetrics.ts";
 
@@ -46,11 +49,14 @@ function countingStart(earlier: readonly AuditedRequest[], leader: string | unde
   return renewal.at + 2_500;
 }
 
+type Events = Pick<EventCountingApi, "changes" | "bookmarks">;
+
 /** The counters at the start of a measurement, and its bounds by the server's clock. */
 interface Window {
   readonly leader: string | undefined;
   readonly start: ReadonlyMap<string, ServerCount>;
   readonly linkBytes: number;
+  readonly events: Events;
   readonly began: number;
   readonly earlier: readonly AuditedRequest[];
   readonly from: number;
@@ -63,6 +69,8 @@ describe("the load of agents on the API server", { skip: control.skip }, () => {
   let link: MeasuredLink;
   /** Bytes per millisecond that the server sends to itself before any agent starts, by resource. */
   const own = new Map<string, number>();
+  /** The client of each of `scene.agents`. The candidates come first. */
+  const clients: EventCountingApi[] = [];
 
   before(async () => {
     if (control.skip) return;
@@ -76,8 +84,12 @@ describe("the load of agents on the API server", { skip: control.skip }, () => {
     const to = await readServerMetrics(control);
     for (const resource of isLong ? resources : ["leases"])
       own.set(resource, spent(idle.from, to, resource, performance.now() - idle.at));
-    for (const pod of scene.fleet.pods(validators).slice(0, agents))
-      await scene.start(undefined, undefined, pod);
+    for (const pod of scene.fleet.pods(validators).slice(0, agents)) {
+      const { identity, token } = await scene.chart.agent(pod);
+      const api = new EventCountingApi({ connection: control.connection(token), clock });
+      clients.push(api);
+      scene.agents.push(new RunningAgent({ api, identity, peers: scene.chart.peers }));
+    }
     await eventually("all agents have their view", longPatience, () =>
       scene.agents.every((agent) => agent.synced()),
     );
@@ -96,6 +108,15 @@ describe("the load of agents on the API server", { skip: control.skip }, () => {
   const failures = (): number =>
     scene.agents.flatMap(({ log }) => log.lines.filter(({ event }) => event.endsWith(".failed"))).length;
 
+  /** What the watches of the agents that neither lead nor are candidates have received so far. */
+  function eventsOfOthers(): Events {
+    const others = clients.filter((_, index) => index >= candidates && !scene.agents[index]?.leads());
+    return {
+      changes: others.reduce((sum, { changes }) => sum + changes, 0),
+      bookmarks: others.reduce((sum, { bookmarks }) => sum + bookmarks, 0),
+    };
+  }
+
   /**
    * Lets one window pass in which no request fails. On a busy machine a watch may end late; the agent then takes it for
    * dead and asks again, which is not the rest that this test counts.
@@ -105,13 +126,14 @@ describe("the load of agents on the API server", { skip: control.skip }, () => {
     const leader = (await scene.leader(longPatience)).identity.split("/")[1];
     const start = await readServerMetrics(control);
     const linkBytes = link.received;
+    const events = eventsOfOthers();
     const began = performance.now();
     const earlier = await audit.read();
     const from = countingStart(earlier, leader);
     const to = from + seconds * 1_000;
     // Requests are counted by the server's timestamps, so a late end of this wait adds none.
     await pass(Math.max(seconds * 1_000, to - Date.now()));
-    if (failures() === failedBefore) return { leader, start, linkBytes, began, earlier, from, to };
+    if (failures() === failedBefore) return { leader, start, linkBytes, events, began, earlier, from, to };
     assert.ok(tries > 1, "requests failed in every window");
     await pass(10_000);
     return passWindowAtRest(tries - 1);
@@ -120,7 +142,7 @@ describe("the load of agents on the API server", { skip: control.skip }, () => {
   it("is two requests and 4 KB in 30 s for each, unchanged, for a thousand validators; a third of those that are not candidates, and its leader's renewals", async (t) => {
     // Wait until the first watches have ended, so that only steady-state watches remain.
     await pass(isLong ? 75_000 : 35_000);
-    const { leader, start, linkBytes, began, earlier, from, to } = await passWindowAtRest();
+    const { leader, start, linkBytes, events, began, earlier, from, to } = await passWindowAtRest();
     const pods = scene.agents.map(({ identity }) => identity.split("/")[1]);
     const requests = [...earlier, ...(await audit.read())].filter(({ at }) => at >= from && at < to);
     const periods = seconds / 30;
@@ -132,6 +154,7 @@ describe("the load of agents on the API server", { skip: control.skip }, () => {
     const standing = new Set(pods.slice(0, candidates).filter((pod) => pod !== leader));
     const waiting = new Set(pods.slice(candidates).filter((pod) => pod !== leader));
     const end = await readServerMetrics(control);
+    const { changes, bookmarks } = eventsOfOthers();
     const lasted = performance.now() - began;
     const share = 30_000 / lasted;
     const count = (keep: (request: AuditedRequest) => boolean): number => asked.filter(keep).length / periods;
@@ -141,7 +164,8 @@ describe("the load of agents on the API server", { skip: control.skip }, () => {
     let bytes = 0;
     // Only agents that are not candidates read the Lease. Only the leader and the link watch the list.
     const leaseReads = (end.get("leases")?.read ?? 0) - (start.get("leases")?.read ?? 0);
-    let otherBytes = (leaseReads * share) / waiting.size;
+    const leaseBytes = (leaseReads * share) / waiting.size;
+    let otherBytes = leaseBytes;
     for (const resource of resources) {
       const others = (own.get(resource) ?? 0) * lasted;
       const sent = ((spent(start, end, resource, 1) - others) * share) / agents;
@@ -157,7 +181,10 @@ describe("the load of agents on the API server", { skip: control.skip }, () => {
       `total: ${candidate.toFixed(2)} requests of a candidate, ${other.toFixed(2)} of another, ${leading.toFixed(2)} of the leader`,
     );
     t.diagnostic(`total: ${bytes.toFixed(0)} B by agent`);
-    t.diagnostic(`total: ${otherBytes.toFixed(0)} B to an agent that is not a candidate`);
+    const marks = (((bookmarks - events.bookmarks) * share) / waiting.size).toFixed(1);
+    t.diagnostic(
+      `total: ${otherBytes.toFixed(0)} B to an agent that is not a candidate, of which ${leaseBytes.toFixed(0)} are the Lease and the rest ${marks} bookmarks`,
+    );
     t.diagnostic(
       `a linked cluster: ${linked.requests.toFixed(2)} requests and ${(linked.bytes * share).toFixed(0)} B in 30 s`,
     );
@@ -173,7 +200,13 @@ describe("the load of agents on the API server", { skip: control.skip }, () => {
         .map(({ verb, name, resource }) => `${verb} ${resource} ${name}`)
         .join(", ")}`,
     );
-    assert.ok(otherBytes <= (isLong ? 600 : 900), `${otherBytes} bytes to another`);
+    // Such an agent receives the Lease and bookmarks, and nothing else. Bookmarks count only toward the 4 KB, because
+    // the server's timer decides their number: up to one a minute on a watch, and up to two before it ends
+    // (`nextBookmarkTime` in k8s.io/apiserver 0.37, pkg/storage/cacher/cache_watcher.go).
+    const reads = asked.filter(({ pod, verb }) => waiting.has(pod) && verb !== "watch");
+    assert.deepEqual([...new Set(reads.map(({ verb, resource }) => `${verb} ${resource}`))], ["get leases"]);
+    assert.equal(changes - events.changes, 0, "objects that watches sent to the other agents");
+    assert.ok(leaseBytes <= (isLong ? 350 : 650), `${leaseBytes} bytes of the Lease to another`);
     assert.ok(bytes <= 4_096, `${bytes} bytes`);
     assert.ok(linked.requests <= 1, `${linked.requests} requests of a linked cluster`);
     assert.ok(linked.bytes * share <= 2_048, `${linked.bytes} bytes to a linked cluster`);

@@ -50,9 +50,8 @@ export class AgentsOnServer {
   async start(
     reach = (token: string): KubeConnection => this.#control.connection(token),
     environment: Readonly<Record<string, string>> = {},
-    pod = `agent-${(this.#made += 1)}`,
   ): Promise<RunningAgent> {
-    const { identity, token } = await this.chart.agent(pod);
+    const { identity, token } = await this.chart.agent(`agent-${(this.#made += 1)}`);
     const { peers } = this.chart;
     const api = new HttpKubeApi({ connection: reach(token), clock: systemClock });
     const agent = new RunningAgent({ api, identity, peers, environment });
