@@ -11,6 +11,7 @@ import { planPublication } from "../../agent/publish/planPublication.ts";
 import { readStoredDocument } from "../../agent/publish/readStoredDocument.ts";
 import { parsePeerDocument } from "../../lib/contract/parsePeerDocument.ts";
 import type { Peer } from "../../lib/contract/Peer.ts";
+import schema from "../../lib/contract/peers.schema.json" with { type: "json" };
 import { renderPeers } from "../../lib/contract/renderPeers.ts";
 import type { ConfigMap } from "../../lib/kube/KubeObject.ts";
 import { objects } from "../lab/fixtures/objects.ts";
@@ -34,16 +35,25 @@ const stored = makeStored(peers, "7.4");
 
 const peersJson = stored.data?.["peers.json"] ?? "";
 
+/** The schema allows further fields, so that a later release can add some. They are not written again. */
+function knownFields(peer: Peer): object {
+  return Object.fromEntries(
+    Object.entries(peer).filter(([key]) => Object.hasOwn(schema.items.properties, key)),
+  );
+}
+
 describe("documents that come from outside, drawn and mutated", () => {
-  it("peers.json: is refused with a reason, or read as what renders to the same again", () => {
+  it("peers.json: is refused with a reason, or read as what renders to the same known fields again", () => {
+    // A mutation rarely makes up a field, so some documents have one from the start.
+    const ofLaterRelease = JSON.stringify(peers.map((peer) => ({ ...peer, zone: "a" })));
     fuzz(
-      fc.tuple(bodies([peersJson]), fc.oneof(mutatedText(["7.4"]), fc.constant("7.4"))),
+      fc.tuple(bodies([peersJson, ofLaterRelease]), fc.oneof(mutatedText(["7.4"]), fc.constant("7.4"))),
       ([text, revision]) => {
         const read = parsePeerDocument({ "peers.json": text, revision });
         if (!read.ok) return assert.notEqual(read.detail, "");
         const again = parsePeerDocument({ ...renderPeers(read.document.peers), revision: "7.4" });
         assert.ok(again.ok);
-        assert.deepEqual(new Set(again.document.peers), new Set(read.document.peers));
+        assert.deepEqual(new Set(again.document.peers), new Set(read.document.peers.map(knownFields)));
       },
     );
   });
