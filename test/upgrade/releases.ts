@@ -22,6 +22,7 @@ export const releases: readonly Release[] = [
   { commit: "d31ee33", certManager: "webhook.tls.source=cert-manager", links: true, needsRegistry: true },
   { commit: "aad228b", links: true, needsRegistry: true },
   { commit: "4c4cf53", links: true, needsRegistry: true, dropsPeers: true },
+  { commit: "f1ff947", links: true, needsRegistry: true, dropsPeers: true },
 ];
 
 /** The chart and the bundles of one version. */

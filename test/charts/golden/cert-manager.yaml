@@ -10,8 +10,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: webhook
 spec:
   podSelector:
@@ -43,8 +43,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: webhook
 spec:
   maxUnavailable: 1
@@ -66,8 +66,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
 automountServiceAccountToken: false
 
 ---
@@ -82,8 +82,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: static-peers
 data:
   staticPeers: ""
@@ -100,8 +100,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: agent
 rules:
   # Find validators.
@@ -133,8 +133,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: agent
 rules:
   # Report on its own pod.
@@ -153,8 +153,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: viewer
 rules:
   # Find releases.
@@ -206,8 +206,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: webhook
 rules:
   # Report pods without an agent.
@@ -277,8 +277,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: webhook
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -300,8 +300,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: agent
 rules:
   # Publish the list as leader.
@@ -331,8 +331,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: agent
 rules:
   # Publish the list as leader.
@@ -362,8 +362,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: webhook
 rules:
   # Create missing Leases.
@@ -396,8 +396,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: webhook
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -419,8 +419,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: webhook
 spec:
   type: ClusterIP
@@ -449,8 +449,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: webhook
 spec:
   replicas: 2
@@ -491,7 +491,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: webhook
-          image: registry.example/stellar-peer-discovery/webhook:0.3.1
+          image: registry.example/stellar-peer-discovery/webhook:0.4.0
           imagePullPolicy: IfNotPresent
           env:
             - name: POD_NAME
@@ -554,7 +554,7 @@ spec:
             - name: AGENT_EVENTS_ROLE
               value: "stellar-peer-discovery-agent-events"
             - name: AGENT_IMAGE
-              value: "registry.example/stellar-peer-discovery/agent:0.3.1"
+              value: "registry.example/stellar-peer-discovery/agent:0.4.0"
             - name: AGENT_IMAGE_PULL_POLICY
               value: "IfNotPresent"
             - name: AGENT_CPU_REQUEST
@@ -685,8 +685,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: webhook
   annotations:
     cert-manager.io/inject-ca-from: stellar-system/stellar-peer-discovery
@@ -755,8 +755,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: webhook
 spec:
   isCA: true
@@ -787,8 +787,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: webhook
 spec:
   secretName: stellar-peer-discovery-tls
@@ -823,8 +823,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: webhook
 spec:
   selfSigned: {}
@@ -840,8 +840,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: webhook
 spec:
   ca:
@@ -859,8 +859,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: fencing
 spec:
   failurePolicy: Fail
@@ -1006,8 +1006,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: fencing
 spec:
   failurePolicy: Fail
@@ -1114,8 +1114,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: fencing
 spec:
   failurePolicy: Ignore
@@ -1174,8 +1174,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: fencing
   annotations:
     helm.sh/resource-policy: keep
@@ -1207,8 +1207,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: fencing
 spec:
   failurePolicy: Fail
@@ -1259,8 +1259,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: fencing
 spec:
   failurePolicy: Fail
@@ -1327,8 +1327,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: fencing
 spec:
   failurePolicy: Fail
@@ -1392,8 +1392,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: fencing
 spec:
   policyName: stellar-peer-discovery-peers
@@ -1417,8 +1417,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: fencing
 spec:
   policyName: stellar-peer-discovery-lease
@@ -1438,8 +1438,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: fencing
 spec:
   policyName: stellar-peer-discovery-events
@@ -1469,8 +1469,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: fencing
   annotations:
     helm.sh/resource-policy: keep
@@ -1494,8 +1494,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: fencing
 spec:
   policyName: stellar-peer-discovery-links
@@ -1515,8 +1515,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: fencing
 spec:
   policyName: stellar-peer-discovery-creations
@@ -1532,8 +1532,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: fencing
 spec:
   policyName: stellar-peer-discovery-bindings
@@ -1550,8 +1550,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: test
   annotations:
     helm.sh/hook: test
@@ -1571,7 +1571,7 @@ spec:
       type: RuntimeDefault
   containers:
     - name: test
-      image: registry.example/stellar-peer-discovery/webhook:0.3.1
+      image: registry.example/stellar-peer-discovery/webhook:0.4.0
       imagePullPolicy: IfNotPresent
       command:
         - node

@@ -10,8 +10,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     team: core
     app.kubernetes.io/component: webhook
 spec:
@@ -44,8 +44,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     team: core
     app.kubernetes.io/component: webhook
 spec:
@@ -68,8 +68,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     team: core
 automountServiceAccountToken: false
 
@@ -84,9 +84,9 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
+    app.kubernetes.io/version: 0.4.0
     grafana_dashboard: "1"
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     team: core
   annotations:
     a: b
@@ -1017,8 +1017,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     team: core
     app.kubernetes.io/component: static-peers
 data:
@@ -1036,8 +1036,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     team: core
     app.kubernetes.io/component: agent
 rules:
@@ -1070,8 +1070,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     team: core
     app.kubernetes.io/component: agent
 rules:
@@ -1091,8 +1091,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     team: core
     app.kubernetes.io/component: viewer
 rules:
@@ -1145,8 +1145,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     team: core
     app.kubernetes.io/component: webhook
 rules:
@@ -1235,8 +1235,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     team: core
     app.kubernetes.io/component: viewer
 roleRef:
@@ -1258,8 +1258,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     team: core
     app.kubernetes.io/component: webhook
 roleRef:
@@ -1282,8 +1282,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     team: core
     app.kubernetes.io/component: agent
 rules:
@@ -1314,8 +1314,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     team: core
     app.kubernetes.io/component: agent
 rules:
@@ -1346,8 +1346,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     team: core
     app.kubernetes.io/component: webhook
 rules:
@@ -1405,8 +1405,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     team: core
     app.kubernetes.io/component: webhook
 roleRef:
@@ -1430,8 +1430,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     team: core
     app.kubernetes.io/component: linked-cluster
     peer-discovery.stellar.org/cluster: "east"
@@ -1454,8 +1454,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     team: core
     app.kubernetes.io/component: linked-cluster
     peer-discovery.stellar.org/cluster: "west"
@@ -1477,8 +1477,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     team: core
     app.kubernetes.io/component: webhook
   annotations:
@@ -1513,7 +1513,7 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     team: core
     app.kubernetes.io/component: webhook
 spec:
@@ -1619,7 +1619,7 @@ spec:
             - name: AGENT_EVENTS_ROLE
               value: "peers-agent-events"
             - name: AGENT_IMAGE
-              value: "registry.example/stellar-peer-discovery/agent:0.3.1"
+              value: "registry.example/stellar-peer-discovery/agent:0.4.0"
             - name: AGENT_IMAGE_PULL_POLICY
               value: "IfNotPresent"
             - name: AGENT_CPU_REQUEST
@@ -1752,8 +1752,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     team: core
     app.kubernetes.io/component: webhook
   annotations:
@@ -1826,8 +1826,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     team: core
 spec:
   namespaceSelector:
@@ -1947,8 +1947,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     team: core
 spec:
   groups:
@@ -2258,8 +2258,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     team: core
 spec:
   namespaceSelector:
@@ -2290,8 +2290,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     team: core
     app.kubernetes.io/component: fencing
 spec:
@@ -2438,8 +2438,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     team: core
     app.kubernetes.io/component: fencing
 spec:
@@ -2547,8 +2547,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     team: core
     app.kubernetes.io/component: fencing
 spec:
@@ -2608,8 +2608,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     team: core
     app.kubernetes.io/component: fencing
   annotations:
@@ -2642,8 +2642,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     team: core
     app.kubernetes.io/component: fencing
 spec:
@@ -2695,8 +2695,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     team: core
     app.kubernetes.io/component: fencing
 spec:
@@ -2764,8 +2764,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     team: core
     app.kubernetes.io/component: fencing
 spec:
@@ -2830,8 +2830,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     team: core
     app.kubernetes.io/component: fencing
 spec:
@@ -2856,8 +2856,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     team: core
     app.kubernetes.io/component: fencing
 spec:
@@ -2878,8 +2878,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     team: core
     app.kubernetes.io/component: fencing
 spec:
@@ -2913,8 +2913,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     team: core
     app.kubernetes.io/component: fencing
   annotations:
@@ -2939,8 +2939,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     team: core
     app.kubernetes.io/component: fencing
 spec:
@@ -2961,8 +2961,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     team: core
     app.kubernetes.io/component: fencing
 spec:
@@ -2979,8 +2979,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     team: core
     app.kubernetes.io/component: fencing
 spec:
@@ -2998,8 +2998,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     team: core
     app.kubernetes.io/component: test
   annotations:

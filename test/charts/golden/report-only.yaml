@@ -10,8 +10,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: webhook
 spec:
   podSelector:
@@ -43,8 +43,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: webhook
 spec:
   maxUnavailable: 1
@@ -66,8 +66,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
 automountServiceAccountToken: false
 
 ---
@@ -82,8 +82,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: static-peers
 data:
   staticPeers: ""
@@ -100,8 +100,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: agent
 rules:
   # Find validators.
@@ -133,8 +133,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: agent
 rules:
   # Report on its own pod.
@@ -153,8 +153,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: viewer
 rules:
   # Find releases.
@@ -206,8 +206,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: webhook
 rules:
   # With webhook.tls.source own: write its caBundle.
@@ -282,8 +282,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: webhook
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -305,8 +305,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: agent
 rules:
   # Publish the list as leader.
@@ -336,8 +336,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: agent
 rules:
   # Publish the list as leader.
@@ -367,8 +367,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: webhook
 rules:
   # With webhook.tls.source own: create the CA.
@@ -410,8 +410,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: webhook
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -433,8 +433,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: webhook
 spec:
   type: ClusterIP
@@ -463,8 +463,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: webhook
 spec:
   replicas: 2
@@ -505,7 +505,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: webhook
-          image: registry.example/stellar-peer-discovery/webhook:0.3.1
+          image: registry.example/stellar-peer-discovery/webhook:0.4.0
           imagePullPolicy: IfNotPresent
           env:
             - name: POD_NAME
@@ -568,7 +568,7 @@ spec:
             - name: AGENT_EVENTS_ROLE
               value: "stellar-peer-discovery-agent-events"
             - name: AGENT_IMAGE
-              value: "registry.example/stellar-peer-discovery/agent:0.3.1"
+              value: "registry.example/stellar-peer-discovery/agent:0.4.0"
             - name: AGENT_IMAGE_PULL_POLICY
               value: "IfNotPresent"
             - name: AGENT_CPU_REQUEST
@@ -691,8 +691,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: webhook
 webhooks:
   - name: inject.peer-discovery.stellar.org
@@ -760,8 +760,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: fencing
 spec:
   failurePolicy: Fail
@@ -907,8 +907,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: fencing
 spec:
   failurePolicy: Fail
@@ -1015,8 +1015,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: fencing
 spec:
   failurePolicy: Ignore
@@ -1075,8 +1075,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: fencing
   annotations:
     helm.sh/resource-policy: keep
@@ -1108,8 +1108,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: fencing
 spec:
   failurePolicy: Fail
@@ -1160,8 +1160,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: fencing
 spec:
   failurePolicy: Fail
@@ -1228,8 +1228,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: fencing
 spec:
   failurePolicy: Fail
@@ -1293,8 +1293,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: fencing
 spec:
   policyName: stellar-peer-discovery-peers
@@ -1318,8 +1318,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: fencing
 spec:
   policyName: stellar-peer-discovery-lease
@@ -1339,8 +1339,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: fencing
 spec:
   policyName: stellar-peer-discovery-events
@@ -1370,8 +1370,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: fencing
   annotations:
     helm.sh/resource-policy: keep
@@ -1395,8 +1395,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: fencing
 spec:
   policyName: stellar-peer-discovery-links
@@ -1416,8 +1416,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: fencing
 spec:
   policyName: stellar-peer-discovery-creations
@@ -1433,8 +1433,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: fencing
 spec:
   policyName: stellar-peer-discovery-bindings
@@ -1451,8 +1451,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: test
   annotations:
     helm.sh/hook: test
@@ -1472,7 +1472,7 @@ spec:
       type: RuntimeDefault
   containers:
     - name: test
-      image: registry.example/stellar-peer-discovery/webhook:0.3.1
+      image: registry.example/stellar-peer-discovery/webhook:0.4.0
       imagePullPolicy: IfNotPresent
       command:
         - node

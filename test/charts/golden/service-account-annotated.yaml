@@ -10,8 +10,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: webhook
 spec:
   podSelector:
@@ -43,8 +43,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: webhook
 spec:
   maxUnavailable: 1
@@ -66,8 +66,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
   annotations:
     a: b
 automountServiceAccountToken: false
@@ -84,8 +84,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: static-peers
 data:
   staticPeers: ""
@@ -102,8 +102,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: agent
 rules:
   # Find validators.
@@ -135,8 +135,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: agent
 rules:
   # Report on its own pod.
@@ -155,8 +155,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: viewer
 rules:
   # Find releases.
@@ -208,8 +208,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: webhook
 rules:
   # With webhook.tls.source own: write its caBundle.
@@ -284,8 +284,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: webhook
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -307,8 +307,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: agent
 rules:
   # Publish the list as leader.
@@ -338,8 +338,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: agent
 rules:
   # Publish the list as leader.
@@ -369,8 +369,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: webhook
 rules:
   # With webhook.tls.source own: create the CA.
@@ -412,8 +412,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: webhook
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -435,8 +435,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: webhook
 spec:
   type: ClusterIP
@@ -465,8 +465,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: webhook
 spec:
   replicas: 2
@@ -507,7 +507,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: webhook
-          image: registry.example/stellar-peer-discovery/webhook:0.3.1
+          image: registry.example/stellar-peer-discovery/webhook:0.4.0
           imagePullPolicy: IfNotPresent
           env:
             - name: POD_NAME
@@ -570,7 +570,7 @@ spec:
             - name: AGENT_EVENTS_ROLE
               value: "stellar-peer-discovery-agent-events"
             - name: AGENT_IMAGE
-              value: "registry.example/stellar-peer-discovery/agent:0.3.1"
+              value: "registry.example/stellar-peer-discovery/agent:0.4.0"
             - name: AGENT_IMAGE_PULL_POLICY
               value: "IfNotPresent"
             - name: AGENT_CPU_REQUEST
@@ -693,8 +693,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: webhook
 webhooks:
   - name: inject.peer-discovery.stellar.org
@@ -762,8 +762,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: fencing
 spec:
   failurePolicy: Fail
@@ -909,8 +909,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: fencing
 spec:
   failurePolicy: Fail
@@ -1017,8 +1017,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: fencing
 spec:
   failurePolicy: Ignore
@@ -1077,8 +1077,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: fencing
   annotations:
     helm.sh/resource-policy: keep
@@ -1110,8 +1110,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: fencing
 spec:
   failurePolicy: Fail
@@ -1162,8 +1162,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: fencing
 spec:
   failurePolicy: Fail
@@ -1230,8 +1230,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: fencing
 spec:
   failurePolicy: Fail
@@ -1295,8 +1295,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: fencing
 spec:
   policyName: stellar-peer-discovery-peers
@@ -1320,8 +1320,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: fencing
 spec:
   policyName: stellar-peer-discovery-lease
@@ -1341,8 +1341,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: fencing
 spec:
   policyName: stellar-peer-discovery-events
@@ -1372,8 +1372,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: fencing
   annotations:
     helm.sh/resource-policy: keep
@@ -1397,8 +1397,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: fencing
 spec:
   policyName: stellar-peer-discovery-links
@@ -1418,8 +1418,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: fencing
 spec:
   policyName: stellar-peer-discovery-creations
@@ -1435,8 +1435,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: fencing
 spec:
   policyName: stellar-peer-discovery-bindings
@@ -1453,8 +1453,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: test
   annotations:
     helm.sh/hook: test
@@ -1474,7 +1474,7 @@ spec:
       type: RuntimeDefault
   containers:
     - name: test
-      image: registry.example/stellar-peer-discovery/webhook:0.3.1
+      image: registry.example/stellar-peer-discovery/webhook:0.4.0
       imagePullPolicy: IfNotPresent
       command:
         - node

@@ -10,8 +10,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: webhook
 spec:
   podSelector:
@@ -43,8 +43,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: webhook
 spec:
   maxUnavailable: 1
@@ -66,8 +66,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
 automountServiceAccountToken: false
 
 ---
@@ -82,8 +82,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: static-peers
 data:
   staticPeers: ""
@@ -100,8 +100,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: agent
 rules:
   # Find validators.
@@ -133,8 +133,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: agent
 rules:
   # Report on its own pod.
@@ -153,8 +153,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: viewer
 rules:
   # Find releases.
@@ -206,8 +206,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: webhook
 rules:
   # With webhook.tls.source own: write its caBundle.
@@ -238,8 +238,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: webhook
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -261,8 +261,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: agent
 rules:
   # Publish the list as leader.
@@ -292,8 +292,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: webhook
 rules:
   # With webhook.tls.source own: create the CA.
@@ -317,8 +317,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: webhook
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -340,8 +340,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: webhook
 spec:
   type: ClusterIP
@@ -370,8 +370,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: webhook
 spec:
   replicas: 2
@@ -412,7 +412,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: webhook
-          image: registry.example/stellar-peer-discovery/webhook:0.3.1
+          image: registry.example/stellar-peer-discovery/webhook:0.4.0
           imagePullPolicy: IfNotPresent
           env:
             - name: POD_NAME
@@ -475,7 +475,7 @@ spec:
             - name: AGENT_EVENTS_ROLE
               value: "stellar-peer-discovery-agent-events"
             - name: AGENT_IMAGE
-              value: "registry.example/stellar-peer-discovery/agent:0.3.1"
+              value: "registry.example/stellar-peer-discovery/agent:0.4.0"
             - name: AGENT_IMAGE_PULL_POLICY
               value: "IfNotPresent"
             - name: AGENT_CPU_REQUEST
@@ -598,8 +598,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: webhook
 webhooks:
   - name: inject.peer-discovery.stellar.org
@@ -667,8 +667,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: fencing
 spec:
   failurePolicy: Fail
@@ -814,8 +814,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: fencing
 spec:
   failurePolicy: Fail
@@ -922,8 +922,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: fencing
 spec:
   failurePolicy: Ignore
@@ -982,8 +982,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: fencing
   annotations:
     helm.sh/resource-policy: keep
@@ -1015,8 +1015,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: fencing
 spec:
   failurePolicy: Fail
@@ -1067,8 +1067,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: fencing
 spec:
   failurePolicy: Fail
@@ -1135,8 +1135,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: fencing
 spec:
   policyName: stellar-peer-discovery-peers
@@ -1160,8 +1160,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: fencing
 spec:
   policyName: stellar-peer-discovery-lease
@@ -1181,8 +1181,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: fencing
 spec:
   policyName: stellar-peer-discovery-events
@@ -1212,8 +1212,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: fencing
   annotations:
     helm.sh/resource-policy: keep
@@ -1237,8 +1237,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: fencing
 spec:
   policyName: stellar-peer-discovery-links
@@ -1258,8 +1258,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: fencing
 spec:
   policyName: stellar-peer-discovery-creations
@@ -1276,8 +1276,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.3.1
-    helm.sh/chart: stellar-peer-discovery-0.3.1
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: test
   annotations:
     helm.sh/hook: test
@@ -1297,7 +1297,7 @@ spec:
       type: RuntimeDefault
   containers:
     - name: test
-      image: registry.example/stellar-peer-discovery/webhook:0.3.1
+      image: registry.example/stellar-peer-discovery/webhook:0.4.0
       imagePullPolicy: IfNotPresent
       command:
         - node
