@@ -4,6 +4,7 @@ import type { RequestOptions } from "node:https";
 import { Duplex, PassThrough } from "node:stream";
 import { ApiError } from "../../lib/kube/ApiError.ts";
 import { type KubeConfig, WebSocketHandler } from "../../lib/kube/clientNode.ts";
+import { readBody } from "../../lib/kube/http/readBody.ts";
 import { resourcePath } from "../../lib/kube/http/resourcePath.ts";
 import { statusError } from "../../lib/kube/http/statusError.ts";
 import { tlsOptions } from "../../lib/kube/http/tlsOptions.ts";
@@ -20,7 +21,14 @@ interface Tunnel {
   send(data: Buffer): void;
   terminate(): void;
   once(event: "close", listener: () => void): void;
+  once(event: "unexpected-response", listener: (request: unknown, response: IncomingMessage) => void): void;
 }
+
+/** The reason of an ApiError if something in front of the API server does not let a WebSocket through. */
+export const webSocketRefused = "WebSocketRefused";
+
+/** The reason of an ApiError if the kubelet was reached, but could not connect to the port. */
+export const portClosed = "PortClosed";
 
 const dataChannel = 0;
 
@@ -30,10 +38,31 @@ const portBytes = 2;
 /** Bytes of one message. The kubelet sends 32 KiB at a time. */
 const maxPayload = 1024 * 1024;
 
-function refusal(status: number, { name, namespace }: PodPort): ApiError {
-  const hint = status === 403 ? "; it needs the rights to get and create pods/portforward" : "";
-  const message = `port-forward to ${namespace}/${name} was refused with HTTP ${status}${hint}`;
-  return new ApiError({ status, reason: statusError(status, "").reason, message });
+const refusalBounds = { bytes: 64 * 1024, values: 10_000 };
+
+/** Statuses that say nothing about WebSockets: the user, the pod or the server is at fault. */
+const unrelated: ReadonlySet<number> = new Set([401, 404, 408, 429, 500, 503, 504]);
+
+/**
+ * The API server refuses with a Status object, and a gateway with a page of its own. If a gateway drops the Upgrade
+ * header, only the text of the Status tells (apimachinery, pkg/util/proxy/upgradeaware.go, v0.37).
+ */
+function isFromGateway(status: number, body: string): boolean {
+  if (/"kind":\s*"Status"/.test(body)) return status === 400 && body.includes("Upgrade request required");
+  return !unrelated.has(status);
+}
+
+async function readRefusal(response: IncomingMessage, { name, namespace }: PodPort): Promise<ApiError> {
+  const { headers, statusCode: status = 0 } = response;
+  const body = await readBody({ status, headers, body: response }, refusalBounds).then(String, () => "");
+  const { message: words, reason } = statusError(status, body);
+  const refused = `port-forward to ${namespace}/${name} was refused`;
+  if (isFromGateway(status, body)) {
+    const message = `a gateway or proxy in front of the API server does not let WebSockets through: ${refused} with HTTP ${status}`;
+    return new ApiError({ status, reason: webSocketRefused, message });
+  }
+  const why = status === 403 ? "it needs the rights to get and create pods/portforward" : words;
+  return new ApiError({ status, reason, message: `${refused}: ${why}` });
 }
 
 /** Opens client-node's WebSocket. It takes a KubeConfig, but reads only the address and the options from it. */
@@ -43,9 +72,12 @@ async function openTunnel(
   pod: PodPort,
   onData: (channel: number, data: Buffer) => boolean,
 ): Promise<Tunnel> {
-  let status: number | undefined;
-  const finishRequest = (request: ClientRequest): void => {
-    request.prependListener("response", ({ statusCode }: IncomingMessage) => (status = statusCode)).end();
+  let refusal: Promise<ApiError> | undefined;
+  const finishRequest = (request: ClientRequest, tunnel: Tunnel): void => {
+    tunnel.once("unexpected-response", (_request, response) => {
+      refusal = readRefusal(response, pod).finally(() => tunnel.terminate());
+    });
+    request.end();
   };
   const config = {
     getCurrentCluster: () => ({ server: server.href.replace(/\/$/, "") }),
@@ -57,9 +89,7 @@ async function openTunnel(
     const handler = new WebSocketHandler(config, undefined, unused);
     return (await handler.connect(`${path}?ports=${pod.port}`, null, onData)) as Tunnel;
   } catch (event) {
-    throw status === undefined
-      ? ((event as { readonly error?: unknown }).error ?? event)
-      : refusal(status, pod);
+    throw (await refusal) ?? (event as { readonly error?: unknown }).error ?? event;
   }
 }
 
@@ -96,7 +126,8 @@ export async function forwardPort(
     begun.add(channel);
     if (data.length === 0) return true;
     if (channel === dataChannel) socket.push(data);
-    else failure ??= new Error(data.toString("utf8", 0, 1_000));
+    else
+      failure ??= new ApiError({ status: 0, reason: portClosed, message: data.toString("utf8", 0, 1_000) });
     settle();
     return true;
   });
