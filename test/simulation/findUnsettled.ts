@@ -118,7 +118,7 @@ function canBeHealthy(world: World, core: CoreModel): boolean {
     : world.cluster.running().map(({ pod }) => pod.core);
   const running = cores.filter(({ options }) => options.passphrase === passphrase);
   const members = running.filter(({ options }) => options.quorumMember);
-  return running.length > 1 && members.length >= world.cluster.network.quorumOf(core).threshold;
+  return running.length > 1 && members.length >= world.cluster.network.quorumSetOf(core).threshold;
 }
 
 /** True if an agent's verdict is not yet the one that Core's present connections lead to. */

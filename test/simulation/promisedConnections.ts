@@ -39,7 +39,7 @@ function mayMakeRoom(world: World, pod: ValidatorPod, other: CoreModel): boolean
   if (!dropRules.isValidator(other) || !dropRules.isEntitled(core, other)) return false;
   if (joinedLater(world, pod, other)) return false;
   // A simulated quorum set may be empty. No real one is, so the agent takes that for a failure to read it.
-  if (core.options.network.quorumKeysOf(core).length === 0) return false;
+  if (core.options.network.quorumSetOf(core).keys.length === 0) return false;
   const others = taken(core, "outbound").filter(
     (each) => !dropRules.isValidator(each.other) && !peering.isStatic(each.other),
   );

@@ -4,8 +4,14 @@ import { setTimeout as delay } from "node:timers/promises";
 import type { Clock } from "../../../lib/runtime/Clock.ts";
 import { answerHello, isHello } from "../../lab/fake-core/answerHello.ts";
 import { CoreModel } from "../../lab/fake-core/CoreModel.ts";
-import type { CoreNetwork, FakeConnection, PendingConnection } from "../../lab/fake-core/CoreNetwork.ts";
+import type {
+  CoreNetwork,
+  FakeConnection,
+  FloodCounts,
+  PendingConnection,
+} from "../../lab/fake-core/CoreNetwork.ts";
 import { FakeNetwork } from "../../lab/fake-core/FakeNetwork.ts";
+import type { QuorumSet } from "../../lab/fake-core/QuorumSets.ts";
 
 /** A Core's own list of its peers. */
 interface ReachReport {
@@ -166,12 +172,14 @@ export class TcpNetwork implements CoreNetwork {
     return [...this.#pending].map(([address, begunAt]) => ({ address, direction: "outbound", begunAt }));
   }
 
-  quorumOf(): { readonly members: number; readonly threshold: number } {
-    return { members: this.#options.members.length, threshold: this.#options.threshold };
+  /** No votes pass over these connections. */
+  floodOf(): ReadonlyMap<CoreModel, FloodCounts> {
+    return new Map([...this.#links].map(({ other }) => [other, { unique: 0, duplicate: 0 }]));
   }
 
-  quorumKeysOf(): readonly string[] {
-    return this.#options.members;
+  /** The other members run in other processes. */
+  quorumSetOf(): QuorumSet {
+    return { threshold: this.#options.threshold, keys: this.#options.members, members: new Set() };
   }
 
   settle(): void {

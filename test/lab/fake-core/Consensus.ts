@@ -1,5 +1,8 @@
 import type { CoreModel } from "./CoreModel.ts";
+import { findListeners, type Listeners } from "./findListeners.ts";
+import type { Flood } from "./Flood.ts";
 import type { Links } from "./Links.ts";
+import { QuorumSets } from "./QuorumSets.ts";
 import type { Timeline } from "./Timeline.ts";
 
 const interval = 5_000;
@@ -18,10 +21,10 @@ export function majority(members: number): number {
   return Math.max(2, Math.floor(members / 2) + 1);
 }
 
-/** Running Cores that reach one another through authenticated peers. */
-interface Group {
-  readonly cores: readonly CoreModel[];
-  /** The ledger that the group continues from; undefined if too few quorum members are in the group. */
+interface Group extends Listeners {
+  /** The members that the group hears, without those that lack a quorum of their own. */
+  readonly voters: readonly CoreModel[];
+  /** The ledger that the group continues from; undefined if it has too few voters. */
   readonly head: number | undefined;
   /** True if enough members are near that ledger. If not, some must catch up first. */
   readonly closes: boolean;
@@ -30,100 +33,77 @@ interface Group {
 export interface ConsensusOptions {
   readonly timeline: Timeline;
   readonly links: Links;
+  readonly flood: Flood;
   readonly cores: () => Iterable<CoreModel>;
   readonly quorum: (members: number) => number;
 }
 
 /**
- * Closes ledgers. A group of Cores with one passphrase that reach one another through authenticated peers closes a
- * ledger every 5 s, while the group has at least the threshold of the quorum set's members near the same ledger. A Core
- * that is up to 12 ledgers behind gets them from its peers at once. A Core that is further behind says `Synced!` until
- * it loses track of the network, then catches up from an archive (recorded: d_catchup).
+ * Closes ledgers. Cores close a ledger every 5 s while they hear the threshold of their quorum set's members, and these
+ * are near the same ledger and hear a quorum themselves. A Core that is up to 12 ledgers behind gets them from its peers
+ * at once. A Core that is further behind says `Synced!` until it loses track of the network, then catches up from an
+ * archive (recorded: d_catchup).
  */
 export class Consensus {
   readonly #options: ConsensusOptions;
   /** When each Core's group started closing ledgers. */
   readonly #since = new Map<CoreModel, number>();
+  #listeners: readonly Listeners[] | undefined;
   #groups: readonly Group[] = [];
   #plan = 0;
   #changed = false;
-  #members: ReadonlyMap<string, number> | undefined;
+  #sets: QuorumSets | undefined;
+  /** The key of each name that the network has had. */
+  readonly #keys = new Map<string, string>();
 
   constructor(options: ConsensusOptions) {
     this.#options = options;
   }
 
-  /** A connection came or went, or a Core started, stopped or caught up. */
+  /** A connection came or went, or a Core started or stopped. */
   changed(): void {
     this.#changed = true;
-    this.#members = undefined;
+    this.#listeners = undefined;
+    this.#options.flood.changed();
+  }
+
+  /** The Core was added or removed. */
+  coresChanged({ key, options }: CoreModel): void {
+    this.#keys.set(options.name, key);
+    this.#sets = undefined;
+    this.changed();
+  }
+
+  get sets(): QuorumSets {
+    const { cores, quorum } = this.#options;
+    return (this.#sets ??= new QuorumSets(cores(), quorum, (name) => this.#keys.get(name) ?? name));
   }
 
   /** The network calls this before time moves on. */
   settle(): void {
     if (!this.#changed) return;
     this.#changed = false;
-    const sizes = this.#sizes();
-    this.#groups = this.#components().map((cores) => this.#group(cores, sizes));
+    this.#listeners ??= findListeners(this.#options.cores(), this.#options.links, this.sets);
+    this.#groups = findGroups(this.#listeners);
     for (const group of this.#groups) this.#hold(group);
     this.#schedule();
   }
 
-  /** The size of the Core's quorum set and its threshold. */
-  quorumOf({ options: { passphrase } }: CoreModel): { readonly members: number; readonly threshold: number } {
-    const members = this.#sizes().get(passphrase) ?? 0;
-    return { members, threshold: this.#options.quorum(members) };
+  /** True if the Core hears enough members of its quorum set, and they hear enough of theirs. */
+  hearsQuorum(core: CoreModel): boolean {
+    return this.#groups.some(({ cores, head }) => head !== undefined && cores.includes(core));
   }
 
-  #sizes(): ReadonlyMap<string, number> {
-    return (this.#members ??= this.#countMembers());
-  }
-
-  #countMembers(): ReadonlyMap<string, number> {
-    const sizes = new Map<string, number>();
-    for (const { options } of this.#options.cores())
-      if (options.quorumMember !== false)
-        sizes.set(options.passphrase, (sizes.get(options.passphrase) ?? 0) + 1);
-    return sizes;
-  }
-
-  #components(): readonly (readonly CoreModel[])[] {
-    const { links, cores } = this.#options;
-    const seen = new Set<CoreModel>();
-    const found: CoreModel[][] = [];
-    for (const first of cores()) {
-      if (!first.running || seen.has(first)) continue;
-      const group = [first];
-      seen.add(first);
-      for (const core of group)
-        for (const next of links.neighbours(core)) {
-          if (seen.has(next) || next.options.passphrase !== first.options.passphrase) continue;
-          seen.add(next);
-          group.push(next);
-        }
-      found.push(group);
-    }
-    return found;
-  }
-
-  /** The group continues from the highest ledger that enough members are near. */
-  #group(cores: readonly CoreModel[], sizes: ReadonlyMap<string, number>): Group {
-    const threshold = this.#options.quorum(sizes.get(cores[0]?.options.passphrase ?? "") ?? 0);
-    const voters = cores.filter(({ options }) => options.quorumMember !== false);
-    if (voters.length < threshold) return { cores, head: undefined, closes: false };
-    const ledgers = [...new Set(cores.map(({ database }) => database.ledger))].sort((a, b) => b - a);
-    const head = ledgers.find((ledger) => voters.filter((core) => isNear(core, ledger)).length >= threshold);
-    return { cores, head: head ?? ledgers[0], closes: head !== undefined };
-  }
-
-  #hold({ cores, head, closes }: Group): void {
+  #hold({ cores, heard, voters, head, closes }: Group): void {
     const { now } = this.#options.timeline;
-    const closedAt = cores.find(({ database }) => database.ledger === head)?.database.closedAt;
+    const closedAt = [...cores, ...voters].find(({ database }) => database.ledger === head)?.database
+      .closedAt;
     for (const core of cores) {
       const { database, tracking } = core;
       if (!closes) this.#since.delete(core);
       else if (!this.#since.has(core)) this.#since.set(core, now);
       if (!tracking) continue;
+      tracking.hasSlot ||= heard.some((voter) => voter !== core);
       if (head === undefined) tracking.catchUp = undefined;
       else if (database.ledger < head && isNear(core, head)) tracking.close(head, closedAt ?? now, now);
       else if (database.ledger < head && !tracking.catchUp) this.#catchUp(core);
@@ -139,11 +119,12 @@ export class Consensus {
     tracking.catchUp = catchUp;
     timeline.at(catchUp.ends, () => {
       if (core.tracking !== tracking || tracking.catchUp !== catchUp) return;
-      const ahead = this.#groups.find(({ cores }) => cores.includes(core));
-      const head = Math.max(0, ...(ahead?.cores.map(({ database }) => database.ledger) ?? []));
-      const model = ahead?.cores.find(({ database }) => database.ledger === head);
+      const group = this.#groups.find(({ cores }) => cores.includes(core));
+      const ahead = group ? [...group.cores, ...group.voters] : [];
+      const head = Math.max(0, ...ahead.map(({ database }) => database.ledger));
+      const model = ahead.find(({ database }) => database.ledger === head);
       tracking.close(head, model?.database.closedAt ?? timeline.now, timeline.now);
-      this.changed();
+      this.#changed = true;
     });
   }
 
@@ -162,20 +143,58 @@ export class Consensus {
     if (due === Infinity) return;
     timeline.at(due, () => {
       if (this.#plan !== plan || this.#changed) return;
-      for (const group of closing) if (this.#dueAt(group) <= timeline.now) this.#close(group);
-      this.changed();
+      const closes = closing.filter((group) => this.#dueAt(group) <= timeline.now).map(atHead);
+      for (const group of closes) this.#close(group);
+      this.#changed = true;
     });
   }
 
-  #close({ cores, head = 0 }: Group): void {
-    const { now } = this.#options.timeline;
-    const current = cores.filter(({ database }) => database.ledger === head);
-    const voters = current.filter(({ options }) => options.quorumMember !== false).map(({ key }) => key);
-    for (const { tracking } of current) {
-      if (!tracking) continue;
-      tracking.close(head + 1, now, now);
-      tracking.hear(voters);
+  #close({ cores, voters, head = 0 }: Group): void {
+    const { flood, timeline } = this.#options;
+    const keys = voters.map(({ key }) => key);
+    for (const { tracking } of cores) {
+      tracking?.close(head + 1, timeline.now, timeline.now);
+      tracking?.hear(keys);
     }
+    const { sets } = this;
+    flood.vote(
+      cores.filter((core) => sets.votes(core)),
+      sets,
+    );
+  }
+}
+
+/** The group without the Cores and voters that are at another ledger. */
+function atHead(group: Group): Group {
+  const isCurrent = ({ database }: CoreModel): boolean => database.ledger === group.head;
+  return { ...group, cores: group.cores.filter(isCurrent), voters: group.voters.filter(isCurrent) };
+}
+
+/** The group continues from the highest ledger that enough members are near. */
+function groupOf(listeners: Listeners, voters: readonly CoreModel[]): Group {
+  const { cores, heard, threshold } = listeners;
+  if (voters.length < threshold) return { cores, heard, threshold, voters, head: undefined, closes: false };
+  const ledgers = [...new Set([...cores, ...voters].map(({ database }) => database.ledger))].sort(
+    (a, b) => b - a,
+  );
+  const head = ledgers.find((ledger) => voters.filter((core) => isNear(core, ledger)).length >= threshold);
+  return { cores, heard, threshold, voters, head: head ?? ledgers[0], closes: head !== undefined };
+}
+
+/** A validator that closes no ledger is no voter for other groups, which may stop them in turn. */
+function findGroups(listeners: readonly Listeners[]): readonly Group[] {
+  const stalled = new Map<CoreModel, Listeners>();
+  for (;;) {
+    const before = stalled.size;
+    const groups = listeners.map((each) => {
+      const group = groupOf(
+        each,
+        each.heard.filter((voter) => (stalled.get(voter) ?? each) === each),
+      );
+      if (!group.closes) for (const core of each.cores) stalled.set(core, each);
+      return group;
+    });
+    if (stalled.size === before) return groups;
   }
 }
 

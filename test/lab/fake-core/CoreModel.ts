@@ -46,8 +46,10 @@ export interface CoreModelOptions {
   readonly preferredOnly?: boolean;
   /** It never dials by itself, like a public peer that has no route into the cluster. */
   readonly passive?: boolean;
-  /** False: it follows the network and is in no quorum set. */
+  /** Whether it is in the common quorum set of its passphrase. By default it is, unless it has a `quorumSet`. */
   readonly quorumMember?: boolean;
+  /** Its own set, instead of the common one. Members are names of Cores, which need not exist. It may name itself. */
+  readonly quorumSet?: { readonly threshold: number; readonly members: readonly string[] };
   /** --wait-for-consensus: it is not `Synced!` before it hears the network. */
   readonly waitsForConsensus?: boolean;
   /** The database of an earlier pod; by default a new one. */

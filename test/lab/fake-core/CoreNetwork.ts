@@ -1,4 +1,5 @@
 import type { CoreModel } from "./CoreModel.ts";
+import type { QuorumSet } from "./QuorumSets.ts";
 
 /** An authenticated peer. */
 export interface FakeConnection {
@@ -21,6 +22,12 @@ export interface PendingConnection {
   readonly begunAt: number;
 }
 
+/** The flooded messages that a peer brought: those that were new to Core, and the others. */
+export interface FloodCounts {
+  readonly unique: number;
+  readonly duplicate: number;
+}
+
 /** The network that a CoreModel belongs to. */
 export interface CoreNetwork {
   add(core: CoreModel): void;
@@ -32,10 +39,9 @@ export interface CoreNetwork {
   connect(core: CoreModel, address: string): void;
   connectionsOf(core: CoreModel): readonly FakeConnection[];
   pendingOf(core: CoreModel): readonly PendingConnection[];
-  /** The size of the Core's quorum set and its threshold. */
-  quorumOf(core: CoreModel): { readonly members: number; readonly threshold: number };
-  /** The keys in the Core's quorum set. */
-  quorumKeysOf(core: CoreModel): readonly string[];
+  /** What each authenticated peer has brought since it connected. */
+  floodOf(core: CoreModel): ReadonlyMap<CoreModel, FloodCounts>;
+  quorumSetOf(core: CoreModel): QuorumSet;
   /** Ends one connection. */
   disconnect(core: CoreModel, other: CoreModel): void;
 }

@@ -3,15 +3,17 @@ import type { Random } from "../../../lib/runtime/Random.ts";
 import { SeededRandom } from "../simulated/SeededRandom.ts";
 import { Consensus, defaultQuorum } from "./Consensus.ts";
 import type { CoreModel } from "./CoreModel.ts";
-import type { CoreNetwork, FakeConnection, PendingConnection } from "./CoreNetwork.ts";
+import type { CoreNetwork, FakeConnection, FloodCounts, PendingConnection } from "./CoreNetwork.ts";
+import { Flood } from "./Flood.ts";
 import { type Link, Links } from "./Links.ts";
 import { Overlay } from "./Overlay.ts";
+import type { QuorumSet } from "./QuorumSets.ts";
 import { Timeline } from "./Timeline.ts";
 
 export interface FakeNetworkOptions {
   /**
-   * The threshold of each passphrase's quorum set; by default Core's own for a flat set. Members are all Cores that
-   * were added, running or not, except those with `quorumMember: false`. With 0 each Core closes ledgers alone.
+   * The threshold of each passphrase's common quorum set; by default Core's own for a flat set. Members are all Cores
+   * that were added, running or not: see `quorumMember`. With 0 each Core closes ledgers alone.
    */
   readonly quorum?: number | ((members: number) => number);
   /** For back-offs and for the order in which Cores dial known peers. */
@@ -32,6 +34,7 @@ export class FakeNetwork implements CoreNetwork {
   readonly #cut = new Set<CoreModel>();
   readonly #silent = new Set<string>();
   readonly #links = new Links();
+  readonly #flood = new Flood(this.#links);
   readonly #timeline = new Timeline(() => this.#consensus.settle());
   readonly #overlay: Overlay;
   readonly #consensus: Consensus;
@@ -45,6 +48,7 @@ export class FakeNetwork implements CoreNetwork {
     this.#consensus = new Consensus({
       timeline: this.#timeline,
       links: this.#links,
+      flood: this.#flood,
       cores: () => this.#cores.values(),
       quorum: typeof quorum === "number" ? () => quorum : quorum,
     });
@@ -54,6 +58,7 @@ export class FakeNetwork implements CoreNetwork {
       random,
       handshake,
       at: (caller, address) => this.#at(caller, address),
+      onAuthenticated: (link) => this.#flood.greet(link),
       onChange: () => this.#consensus.changed(),
     });
   }
@@ -62,7 +67,7 @@ export class FakeNetwork implements CoreNetwork {
     this.#clock ??= core.options.clock;
     this.settle();
     this.#cores.set(core.address, core);
-    this.#consensus.changed();
+    this.#consensus.coresChanged(core);
   }
 
   /** Removes the Core from the network and from the quorum set. */
@@ -70,7 +75,7 @@ export class FakeNetwork implements CoreNetwork {
     this.settle();
     if (this.#cores.get(core.address) === core) this.#cores.delete(core.address);
     this.#drop(core);
-    this.#consensus.changed();
+    this.#consensus.coresChanged(core);
   }
 
   /** Gives the Core another address, like a pod that is recreated with the same volume. */
@@ -163,17 +168,19 @@ export class FakeNetwork implements CoreNetwork {
     core.database.peers.clear();
   }
 
-  /** The size of the Core's quorum set and its threshold. */
-  quorumOf(core: CoreModel): { readonly members: number; readonly threshold: number } {
-    return this.#consensus.quorumOf(core);
+  floodOf(core: CoreModel): ReadonlyMap<CoreModel, FloodCounts> {
+    this.settle();
+    return this.#flood.receivedBy(core);
   }
 
-  quorumKeysOf(core: CoreModel): readonly string[] {
-    return [...this.#cores.values()]
-      .filter(
-        ({ options }) => options.quorumMember !== false && options.passphrase === core.options.passphrase,
-      )
-      .map(({ key }) => key);
+  quorumSetOf(core: CoreModel): QuorumSet {
+    return this.#consensus.sets.of(core);
+  }
+
+  /** True if the Core hears enough members of its quorum set, and they hear enough of theirs. */
+  hearsQuorum(core: CoreModel): boolean {
+    this.settle();
+    return this.#consensus.hearsQuorum(core);
   }
 
   #at(caller: CoreModel, address: string): CoreModel | "silent" | undefined {

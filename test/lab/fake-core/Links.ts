@@ -76,6 +76,12 @@ export class Links {
       if (authenticatedAt !== undefined && callee && !dead) yield caller === core ? callee : caller;
   }
 
+  /** A copy of the connections that carry messages, by Core. */
+  open(): ReadonlyMap<CoreModel, readonly Link[]> {
+    const carries = ({ authenticatedAt, dead }: Link): boolean => authenticatedAt !== undefined && !dead;
+    return new Map([...this.#byCore].map(([core, links]) => [core, [...links].filter(carries)]));
+  }
+
   /** The connections that take the Core's slots of one direction. */
   authenticated(core: CoreModel, direction: "inbound" | "outbound"): readonly Link[] {
     const found: Link[] = [];

@@ -41,6 +41,7 @@ interface OverlayOptions {
   readonly at: (caller: CoreModel, address: string) => CoreModel | "silent" | undefined;
   /** An authenticated connection came or went. */
   readonly onChange: () => void;
+  readonly onAuthenticated: (link: Link) => void;
 }
 
 /**
@@ -155,7 +156,7 @@ export class Overlay {
   }
 
   #authenticate(link: Link, callee: CoreModel): void {
-    const { links, onChange, random, timeline } = this.#options;
+    const { links, onAuthenticated, onChange, random, timeline } = this.#options;
     const { caller } = link;
     if (!links.has(link)) return;
     caller.database.peers.reset(link.address, timeline.now, random);
@@ -165,6 +166,7 @@ export class Overlay {
     if (!byCallee || !byCaller) this.drop(link);
     else {
       link.authenticatedAt = timeline.now;
+      onAuthenticated(link);
       onChange();
     }
   }

@@ -16,6 +16,11 @@ export class Tracking {
   #closes = false;
   #heardAt: number;
   catchUp: CatchUp | undefined;
+  /**
+   * SCP has a slot: Core has nominated, which it does at its start unless it waits (HerderImpl::bootstrap), or has
+   * restored its last votes (HerderImpl::start), or has heard a member of its quorum.
+   */
+  hasSlot: boolean;
   /** The number of quorum members that agreed on the last ledger. */
   agreed = 1;
   /** The validators that voted on the last two ledgers, the latest first. */
@@ -25,6 +30,7 @@ export class Tracking {
   constructor(database: CoreDatabase, startedAt: number, waits: boolean) {
     this.#database = database;
     this.#waits = waits;
+    this.hasSlot = !waits || database.ledger > 1;
     this.#heardAt = waits && database.ledger === 1 ? -Infinity : startedAt;
   }
 
@@ -44,6 +50,7 @@ export class Tracking {
     this.#database.closedAt = closedAt;
     this.#heardAt = now;
     this.#closes = true;
+    this.hasSlot = true;
     this.catchUp = undefined;
   }
 

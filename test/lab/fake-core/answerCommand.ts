@@ -161,7 +161,9 @@ function reload(core: CoreModel): Outcome {
 /** Command names match the recordings. All other commands are unknown, including some that a real Core has. */
 const commands: Readonly<Record<string, (core: CoreModel, query: URLSearchParams) => Outcome>> = {
   "/info": (core, query) => ({ answer: text(renderInfo(core, query.get("compact") === "false")) }),
-  "/peers": (core, query) => ({ answer: text(renderPeers(core, query.get("fullkeys") === "true")) }),
+  "/peers": (core, query) => ({
+    answer: text(renderPeers(core, query.get("fullkeys") === "true", query.get("compact") === "false")),
+  }),
   "/quorum": (core, query) => ({ answer: text(renderQuorum(core, query.get("transitive") === "true")) }),
   "/connect": connect,
   "/droppeer": dropPeer,

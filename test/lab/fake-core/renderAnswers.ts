@@ -1,5 +1,5 @@
 import type { CoreModel } from "./CoreModel.ts";
-import type { FakeConnection, PendingConnection } from "./CoreNetwork.ts";
+import type { FakeConnection, FloodCounts, PendingConnection } from "./CoreNetwork.ts";
 import { Rendered, renderStyled } from "./renderStyled.ts";
 
 /** Keeps each owner's last text. Most answers of a Core repeat the previous one, and simulations ask often. */
@@ -35,7 +35,8 @@ const memo = new TextMemo<CoreModel>();
 function quorumFactsOf(core: CoreModel) {
   const { agreed = 0, closes = false } = core.tracking ?? {};
   const { ledger, state } = core;
-  return { ledger, state, agreed, closes, ...core.options.network.quorumOf(core) };
+  const { keys, threshold } = core.options.network.quorumSetOf(core);
+  return { ledger, state, agreed, closes, members: keys.length, threshold };
 }
 
 /** Everything that `/info` depends on. */
@@ -126,17 +127,24 @@ function orNull(list: readonly unknown[]): readonly unknown[] | null {
   return list.length === 0 ? null : list;
 }
 
-function renderAuthenticated(core: CoreModel, connection: FakeConnection, fullKeys: boolean): unknown {
+function renderAuthenticated(
+  core: CoreModel,
+  connection: FakeConnection,
+  fullKeys: boolean,
+  flood?: FloodCounts,
+): unknown {
   const { address, authenticatedAt, other } = connection;
   const { options, traits } = core;
   const elapsed = options.clock.monotonic() - authenticatedAt;
   return {
     address,
+    ...(flood && { duplicate_flood_message_recv: flood.duplicate }),
     elapsed: Math.floor(elapsed / 1_000),
     flow_control: traits.flowControl,
     id: fullKeys ? other.key : other.options.name,
     latency: elapsed < firstMeasurement ? traits.unknownLatency : 0,
     olver: other.traits.overlay,
+    ...(flood && { unique_flood_message_recv: flood.unique }),
     ver: other.traits.build,
   };
 }
@@ -165,17 +173,20 @@ function keyOf(
 
 /**
  * Renders `/peers`: objects for authenticated peers, strings for pending peers, and null for an empty list. `fullKeys`
- * shows keys instead of names.
+ * shows keys instead of names. `verbose`: with compact=false, of which only the counts of flooded messages are shown.
  */
-export function renderPeers(core: CoreModel, fullKeys: boolean): string {
+export function renderPeers(core: CoreModel, fullKeys: boolean, verbose: boolean): string {
   const { clock, network } = core.options;
   const authenticated = network.connectionsOf(core);
   const pending = network.pendingOf(core);
-  const key = `${fullKeys}\n${keyOf(clock.monotonic(), authenticated, pending)}`;
-  return memo.text(core, key, () =>
+  const flood = verbose ? network.floodOf(core) : undefined;
+  const render = (): string =>
     renderStyled({
-      authenticated_peers: inDirections(authenticated, (each) => renderAuthenticated(core, each, fullKeys)),
+      authenticated_peers: inDirections(authenticated, (each) =>
+        renderAuthenticated(core, each, fullKeys, flood?.get(each.other)),
+      ),
       pending_peers: inDirections(pending, ({ address }) => address),
-    }),
-  );
+    });
+  if (verbose) return render();
+  return memo.text(core, `${fullKeys}\n${keyOf(clock.monotonic(), authenticated, pending)}`, render);
 }
