@@ -13,6 +13,8 @@ export const reportPaths = {
 /** What a Core reports about itself and its network. Validators are named by their public keys. */
 export interface CoreReport {
   readonly key: string;
+  /** True if Core says that it is a validator. It says so only once it has a ledger to report on. */
+  readonly votes?: boolean;
   /** The network's passphrase. */
   readonly network: string;
   readonly state: string;
@@ -27,6 +29,13 @@ export interface CoreReport {
   readonly heard: ReadonlyMap<string, number>;
   /** Its authenticated peers. */
   readonly peers: readonly string[];
+}
+
+/** The Core of a pod in this cluster. */
+export interface NamedCore {
+  /** `namespace/pod`. */
+  readonly name: string;
+  readonly report: CoreReport;
 }
 
 /** True for a Core that closes ledgers. `Synced!` alone proves nothing: Core says so at its start, without any peer. */
@@ -44,9 +53,21 @@ function texts(value: unknown): readonly string[] {
   return readList(value).filter((item) => typeof item === "string");
 }
 
+/**
+ * Core has up to three status lines (StatusCategory, v27.1.0). Those about publishing and upgrades always begin alike.
+ * The one about catching up has many forms, such as "Waiting for trigger ledger: 31/33, ETA: 2s".
+ */
+function readCatchUp(status: unknown): string {
+  return (
+    texts(status)
+      .find((line) => !/^(Publishing|Armed with) /.test(line))
+      ?.trim() ?? ""
+  );
+}
+
 /** Sources: SCP::getJsonQuorumInfo and HerderImpl::getJsonTransitiveQuorumInfo, v27.1.0. Empty lists are null. */
-function readValidators(quorum: unknown, transitive: unknown): Pick<CoreReport, "heard" | "sets"> {
-  const { disagree, missing } = readFields(readFields(quorum)["qset"]);
+function readValidators(quorum: unknown, transitive: unknown): Pick<CoreReport, "heard" | "sets" | "votes"> {
+  const { disagree, missing, validated } = readFields(readFields(quorum)["qset"]);
   const absent = new Set([...texts(missing), ...texts(disagree)]);
   const sets = new Map<string, QuorumSet>();
   const heard = new Map<string, number>();
@@ -57,7 +78,8 @@ function readValidators(quorum: unknown, transitive: unknown): Pick<CoreReport, 
     if (set) sets.set(node, set);
     if (typeof ledger === "number" && !absent.has(node)) heard.set(node, ledger);
   }
-  return { sets, heard };
+  // Only a validator has this field (Slot::getJsonQuorumInfo).
+  return { sets, heard, votes: validated !== undefined };
 }
 
 function readPeers(answer: unknown): readonly string[] {
@@ -85,7 +107,7 @@ export function readCoreReport(
     startedOn: readText(info["startedOn"]) ?? "",
     ledger: num,
     ledgerAgeSeconds: age,
-    catchUp: texts(info["status"]).find((line) => /catching up|catchup/i.test(line)) ?? "",
+    catchUp: readCatchUp(info["status"]),
     ...readValidators(answers.quorum, answers.transitive),
     peers: readPeers(answers.peers),
   };

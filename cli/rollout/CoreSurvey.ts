@@ -1,17 +1,16 @@
-import { ApiError } from "../../lib/kube/ApiError.ts";
 import { type ClusterPod, objectKey } from "../../lib/kube/KubeObject.ts";
 import { mapConcurrently } from "../../lib/runtime/mapConcurrently.ts";
 import type { CorePorts } from "../../webhook/inject/corePorts.ts";
 import { mayShareNetwork } from "../../webhook/provision/survey/podHealth.ts";
-import { adminPort, describeDown } from "./coreContainer.ts";
-import { type CoreReport, isBooting, isClosing, readCoreReport, reportPaths } from "./CoreReport.ts";
+import { askCore, type CoreState, portAdvice } from "./askCore.ts";
+import { adminPort, correctedPorts, describeDown } from "./coreContainer.ts";
+import { isClosing } from "./CoreReport.ts";
+import { observeOwner } from "./observeOwner.ts";
 import type { RolloutContext } from "./RolloutApi.ts";
+import { splitNetworks } from "./splitNetworks.ts";
 import { listValidators } from "./validatorPods.ts";
 
-/** `down`: Kubernetes says that Core does not run. `unknown`: it may run, but can't be asked. */
-export type CoreState =
-  | { readonly state: "answers"; readonly report: CoreReport }
-  | { readonly state: "down" | "terminating" | "booting" | "unknown"; readonly detail: string };
+export type { CoreState };
 
 export interface Validator {
   /** `namespace/pod`. */
@@ -26,8 +25,9 @@ export interface Survey {
   readonly now: number;
   readonly validators: readonly Validator[];
   /**
-   * For each passphrase, the first ledger that no Core can have voted on before the last Core stopped or started. Cores
-   * report a stopped validator as agreeing for two more ledgers (NUM_SLOTS_TO_CHECK_FOR_REPORTING, v27.1.0).
+   * For each Core's key, the first ledger that no Core can have voted on before the last Core of its network stopped or
+   * started. Cores report a stopped validator as agreeing for two more ledgers (NUM_SLOTS_TO_CHECK_FOR_REPORTING,
+   * v27.1.0).
    */
   readonly heardSince: ReadonlyMap<string, number>;
   /** The pod of each key that was seen so far. */
@@ -45,13 +45,14 @@ interface SurveyOptions {
 /** Number of Cores that are asked at once. */
 const concurrency = 16;
 
-const deadline = 5_000;
-
 /** Asks the cluster's Cores through port-forward, which reaches a pod's loopback interface with or without an agent. */
 export class CoreSurvey {
   readonly #options: SurveyOptions;
   readonly #names = new Map<string, string>();
-  readonly #changes = new Map<string, { readonly members: string; readonly ledger: number }>();
+  /** By the pod's uid. */
+  readonly #correctedPorts = new Map<string | undefined, number>();
+  /** For the Cores that close a network's ledgers, the ledger at which they were first seen together. */
+  #changes = new Map<string, number>();
 
   constructor(options: SurveyOptions) {
     this.#options = options;
@@ -73,44 +74,40 @@ export class CoreSurvey {
   }
 
   #noteChanges(validators: readonly Validator[]): Survey["heardSince"] {
-    const closing = validators.flatMap(({ core }) =>
-      core.state === "answers" && isClosing(core.report) ? [core.report] : [],
-    );
-    const networks = Map.groupBy(closing, ({ network }) => network);
-    for (const network of this.#changes.keys()) if (!networks.has(network)) this.#changes.delete(network);
-    for (const [network, reports] of networks) {
-      const members = reports.map(({ key, startedOn }) => `${key} ${startedOn}`).join();
-      if (this.#changes.get(network)?.members === members) continue;
-      this.#changes.set(network, { members, ledger: Math.max(...reports.map(({ ledger }) => ledger)) });
+    const reports = validators.flatMap(({ core }) => (core.state === "answers" ? [core.report] : []));
+    const changes = new Map<string, number>();
+    const heardSince = new Map<string, number>();
+    for (const network of splitNetworks(reports)) {
+      const closing = network.filter(isClosing);
+      if (closing.length === 0) continue;
+      const members = closing.map(({ key, startedOn }) => `${key} ${startedOn}`).join();
+      const changedAt = this.#changes.get(members) ?? Math.max(...closing.map(({ ledger }) => ledger));
+      changes.set(members, changedAt);
+      // The ledger after the last closed one may be under way already.
+      for (const { key, network: passphrase } of network)
+        heardSince.set(key, changedAt + 2).set(passphrase, changedAt + 2);
     }
-    // The ledger after the last closed one may be under way already.
-    return new Map([...this.#changes].map(([network, { ledger }]) => [network, ledger + 2]));
+    this.#changes = changes;
+    return heardSince;
   }
 
-  async #ask(pod: ClusterPod, { api, signal }: RolloutContext): Promise<CoreState> {
-    const { namespace = "", name = "", deletionTimestamp } = pod.metadata;
+  async #ask(pod: ClusterPod, context: RolloutContext): Promise<CoreState> {
+    const { deletionTimestamp, name = "", namespace = "", uid } = pod.metadata;
     if (deletionTimestamp !== undefined) return { state: "terminating", detail: "the pod is terminating" };
-    const ports = this.#options.ports(pod);
-    const down = describeDown(pod, ports);
+    const defaults = this.#options.ports(pod);
+    const down = describeDown(pod, defaults);
     if (down !== undefined) return { state: "down", detail: `Core does not run (${down})` };
-    const port = adminPort(pod, ports);
-    const get = (path: string) => api.forwardPod({ namespace, name, port }, path, { signal, deadline });
-    const unknown = (why: string): CoreState => ({
-      state: "unknown",
-      detail: `Core can't be asked on port ${port}: ${why}`,
-    });
-    try {
-      const info = await get(reportPaths.info);
-      if (isBooting(info)) return { state: "booting", detail: "Core is booting" };
-      const [quorum, transitive, peers] = await Promise.all(
-        [reportPaths.quorum, reportPaths.transitive, reportPaths.peers].map(get),
-      );
-      const report = readCoreReport({ info, quorum, transitive, peers });
-      return report ? { state: "answers", report } : unknown("its answers lack the ledger or the quorum set");
-    } catch (error) {
-      signal.throwIfAborted();
-      if (!(error instanceof ApiError)) throw error;
-      return unknown(error.message.slice(0, 400));
+    const port = this.#correctedPorts.get(uid) ?? adminPort(pod, defaults);
+    const core = await askCore({ namespace, name, port }, context);
+    if (core.state !== "unknown" || core.advice !== portAdvice) return core;
+    this.#correctedPorts.delete(uid);
+    const { template } = await observeOwner(pod, context);
+    for (const other of correctedPorts(pod, template, defaults)) {
+      const answer = await askCore({ namespace, name, port: other }, context);
+      if (answer.state === "unknown") continue;
+      this.#correctedPorts.set(uid, other);
+      return answer;
     }
+    return core;
   }
 }

@@ -28,7 +28,16 @@ export function keysOf({ members }: QuorumSet): readonly string[] {
   return members.flatMap((member) => (typeof member === "string" ? [member] : keysOf(member)));
 }
 
-function isSatisfied({ members, threshold }: QuorumSet, present: ReadonlySet<string>): boolean {
+/** The inner sets of a set, at every depth. */
+export function innerSetsOf({ members }: QuorumSet): readonly QuorumSet[] {
+  return members.flatMap((member) => (typeof member === "string" ? [] : [member, ...innerSetsOf(member)]));
+}
+
+/** True if enough members of the set are present. */
+export function isSatisfied(
+  { members, threshold }: QuorumSet,
+  present: Pick<ReadonlySet<string>, "has">,
+): boolean {
   const agreeing = members.filter((member) =>
     typeof member === "string" ? present.has(member) : isSatisfied(member, present),
   );
@@ -47,10 +56,8 @@ export function largestQuorum(
   const left = new Set(present);
   for (let size = Infinity; left.size < size;) {
     size = left.size;
-    for (const key of left) {
-      const set = sets.get(key);
-      if (!set || !isSatisfied(set, left)) left.delete(key);
-    }
+    for (const [set, owners] of Map.groupBy(left, (key) => sets.get(key)))
+      if (!set || !isSatisfied(set, left)) for (const key of owners) left.delete(key);
   }
   return left;
 }

@@ -1,6 +1,6 @@
 import { readList, readRecord, readText } from "../../lib/contract/readFields.ts";
 import type { ClusterPod } from "../../lib/kube/KubeObject.ts";
-import { type CorePorts, corePortsOf } from "../../webhook/inject/corePorts.ts";
+import { type CorePorts, corePortsOf, type PodWithPorts } from "../../webhook/inject/corePorts.ts";
 import { companions } from "../../webhook/provision/survey/podHealth.ts";
 import { agentOf, statusOf } from "../cluster/podContainers.ts";
 
@@ -9,6 +9,16 @@ export function adminPort(pod: ClusterPod, defaults: CorePorts): number {
   const variable = readList(agentOf(pod)?.env).find((one) => readRecord(one)?.["name"] === "CORE_URL");
   const port = URL.parse(readText(readRecord(variable)?.["value"]) ?? "")?.port;
   return port ? Number(port) : corePortsOf(pod, defaults).coreHttpPort;
+}
+
+/** The other ports on which Core may listen: a wrong one can be corrected on the pod or on its template. */
+export function correctedPorts(
+  pod: ClusterPod,
+  template: PodWithPorts | undefined,
+  defaults: CorePorts,
+): readonly number[] {
+  const ports = [pod, template ?? pod].map((one) => corePortsOf(one, defaults).coreHttpPort);
+  return [...new Set(ports)].filter((port) => port !== adminPort(pod, defaults));
 }
 
 /**

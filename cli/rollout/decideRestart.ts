@@ -1,13 +1,16 @@
-import { mayShareNetwork } from "../../webhook/provision/survey/podHealth.ts";
 import { isInjected } from "../cluster/podContainers.ts";
 import { type CoreReport, isClosing } from "./CoreReport.ts";
 import type { Survey, Validator } from "./CoreSurvey.ts";
-import { decideSpare, type NamedCore, type SpareDecision } from "./decideSpare.ts";
+import { decideSpareIn, type NamedCore, type SpareDecision } from "./decideSpare.ts";
+import { Neighborhood } from "./Neighborhood.ts";
+import { remember } from "./remember.ts";
 
 /** `unknown`: a Core that matters can't be asked. */
 export interface RestartDecision {
   readonly verdict: SpareDecision["verdict"] | "unknown";
   readonly reason: string;
+  /** With `unknown`: what the user can do about it. */
+  readonly advice?: string;
 }
 
 /** Seconds without a ledger after which a network counts as stopped, not as slow. */
@@ -26,13 +29,17 @@ export function isUp(validator: Validator): boolean {
   return report !== undefined && isClosing(report);
 }
 
-/** The other validators that may be on its network: by passphrase if both Cores answer, or else by label. */
-export function neighborsOf(target: Validator, { validators }: Survey): readonly Validator[] {
-  return validators.filter((other) => {
-    if (other === target) return false;
-    const [one, two] = [reportOf(target), reportOf(other)];
-    return one && two ? one.network === two.network : mayShareNetwork(target.pod, other.pod);
-  });
+/** Each survey is analyzed once, because a rollout asks about every pod in it. */
+const neighborhoods = new WeakMap<Survey["validators"], Neighborhood>();
+
+function neighborhoodOf({ validators }: Survey): Neighborhood {
+  return remember(neighborhoods, validators, () => new Neighborhood(validators));
+}
+
+/** The other pods whose state matters to its restart. */
+export function neighborsOf(target: Validator, survey: Survey): readonly Validator[] {
+  const neighborhood = neighborhoodOf(survey);
+  return [...neighborhood.closingBeside(target), ...neighborhood.absentBeside(target, survey)];
 }
 
 export function answering(validators: readonly Validator[]): readonly NamedCore[] {
@@ -79,25 +86,26 @@ function decideWithoutLedgers(target: Validator, neighbors: readonly Validator[]
 
 /** Decides whether a validator may be restarted now. */
 export function decideRestart(target: Validator, survey: Survey): RestartDecision {
-  const { core, name } = target;
-  if (core.state === "down") return { verdict: "go", reason: core.detail };
-  if (core.state !== "answers")
-    return { verdict: core.state === "unknown" ? "unknown" : "wait", reason: core.detail };
-  const neighbors = neighborsOf(target, survey);
-  const silent = neighbors.find((other) => other.core.state === "unknown");
-  if (silent) return { verdict: "unknown", reason: `${silent.name}: ${describeState(silent)}` };
-  if (![target, ...neighbors].some(isUp)) return decideWithoutLedgers(target, neighbors);
-  const decision = decideSpare({
-    target: { name, report: core.report },
-    others: answering(neighbors),
-    heardSince: survey.heardSince.get(core.report.network) ?? Infinity,
+  const { core } = target;
+  if (core.state === "down" || core.state === "standalone") return { verdict: "go", reason: core.detail };
+  if (core.state === "unknown") return { verdict: "unknown", reason: core.detail, advice: core.advice };
+  if (core.state !== "answers") return { verdict: "wait", reason: core.detail };
+  const neighborhood = neighborhoodOf(survey);
+  const absent = neighborhood.absentBeside(target, survey);
+  for (const { core: other, name } of absent)
+    if (other.state === "unknown")
+      return { verdict: "unknown", reason: `${name}: ${other.detail}`, advice: other.advice };
+  if (!isUp(target) && neighborhood.closingBeside(target).length === 0)
+    return decideWithoutLedgers(target, absent);
+  const heardSince = survey.heardSince.get(core.report.key) ?? Infinity;
+  const decision = decideSpareIn(neighborhood.networkOf(core.report), core.report, {
+    heardSince,
     names: survey.names,
   });
   if (decision.verdict === "never" || !isUp(target)) return decision;
-  const down = neighbors.filter((other) => !isUp(other));
-  const states = down.slice(0, 3).map((other) => `${other.name}: ${describeState(other)}`);
+  const states = absent.slice(0, 3).map((other) => `${other.name}: ${describeState(other)}`);
   if (decision.verdict === "wait") return { ...decision, reason: [decision.reason, ...states].join("; ") };
-  const returning = down.find((other) => isReturning(other, survey.now));
+  const returning = absent.find((other) => isReturning(other, survey.now));
   return returning
     ? { verdict: "wait", reason: `${returning.name} is not back yet: ${describeState(returning)}` }
     : decision;

@@ -1,12 +1,10 @@
-import { type CoreReport, isClosing } from "./CoreReport.ts";
-import { keysOf, largestQuorum, type QuorumSet } from "./QuorumSet.ts";
+import { CoreNetwork } from "./CoreNetwork.ts";
+import { type CoreReport, isClosing, type NamedCore } from "./CoreReport.ts";
+import type { Hearing, View } from "./Hearing.ts";
+import { isSatisfied, keysOf, type QuorumSet } from "./QuorumSet.ts";
+import { remember } from "./remember.ts";
 
-/** The Core of a pod in this cluster. */
-export interface NamedCore {
-  /** `namespace/pod`. */
-  readonly name: string;
-  readonly report: CoreReport;
-}
+export type { NamedCore };
 
 /** `wait`: the network can't spare the Core now. `never`: it can't even with every other validator up. */
 export interface SpareDecision {
@@ -14,140 +12,184 @@ export interface SpareDecision {
   readonly reason: string;
 }
 
-interface SpareQuestion {
-  /** The Core to restart. */
-  readonly target: NamedCore;
-  /** The other responding Cores of its network in this cluster. The target or one of these closes ledgers. */
-  readonly others: readonly NamedCore[];
+interface SpareOptions {
   /** Validators count only if a Core heard them vote on this ledger or a later one. */
   readonly heardSince: number;
   /** Pod names for the keys of Cores that no longer answer. */
   readonly names?: ReadonlyMap<string, string>;
 }
 
-const emptySet: QuorumSet = { threshold: 0, members: [] };
-
-/** Represents all peers outside the cluster, which are assumed to reach each other. */
-const outside = "";
-
-/** The quorum set that a Core reports for itself overrides what other Cores report for it. */
-function knownSets(cores: readonly CoreReport[]): ReadonlyMap<string, QuorumSet> {
-  const all = cores.flatMap(({ sets }) => [...sets]);
-  const own = cores.flatMap(({ key, sets }) => [...sets].filter(([other]) => other === key));
-  return new Map([...all, ...own]);
+interface SpareQuestion extends SpareOptions {
+  /** The Core to restart. */
+  readonly target: NamedCore;
+  /** The other responding Cores of its network in this cluster. The target or one of these closes ledgers. */
+  readonly others: readonly NamedCore[];
 }
 
-/**
- * The validators that need `key` even if all others are up. Assumes that a validator with an unknown quorum set needs
- * no others.
- */
-function dependents(key: string, sets: ReadonlyMap<string, QuorumSet>): readonly string[] {
-  const everyone = [...new Set([...sets.keys(), ...[...sets.values()].flatMap(keysOf)])];
-  const assumed = new Map(everyone.map((one) => [one, sets.get(one) ?? emptySet]));
-  const rest = everyone.filter((one) => one !== key);
-  const [before, after] = [largestQuorum(assumed, everyone), largestQuorum(assumed, rest)];
-  return rest.filter((one) => before.has(one) && !after.has(one) && sets.has(one));
-}
-
-/**
- * The validators that `from` reaches over the connections of `cores`, without passing through `without`. Cores relay
- * messages.
- */
-function reachable(
-  from: CoreReport,
-  cores: readonly NamedCore[],
-  without?: string,
-): (key: string) => boolean {
-  const inside = new Set(cores.map(({ report }) => report.key));
-  const place = (key: string): string => (inside.has(key) ? key : outside);
-  const links = cores.flatMap(({ report }) =>
-    report.peers.filter((peer) => peer !== without).map((peer) => [report.key, place(peer)]),
-  );
-  const reached = new Set([from.key]);
-  for (const key of reached)
-    for (const link of links) if (link.includes(key)) for (const end of link) reached.add(end);
-  return (key) => reached.has(place(key));
-}
-
-/**
- * The validators that take part in consensus, as this Core hears them. One that has not voted on the last closed ledger
- * yet may only be slow.
- */
-function present(viewer: CoreReport, { heardSince, others }: SpareQuestion): readonly string[] {
-  const stalled = new Set(others.filter(({ report }) => !isClosing(report)).map(({ report }) => report.key));
-  const since = Math.max(heardSince, viewer.ledger - 1);
-  const heard = [...viewer.heard].filter(([key, ledger]) => ledger >= since && !stalled.has(key));
-  return [...new Set([viewer.key, ...heard.map(([key]) => key)])];
+interface Case {
+  readonly network: CoreNetwork;
+  readonly target: CoreReport;
+  readonly hearing: Hearing;
+  readonly names: SpareOptions["names"];
 }
 
 /** Lists validators by pod name, or else by the start of their key, as Core does. */
-function describe(keys: readonly string[], { names, others }: SpareQuestion): string {
-  const nameOf = (key: string): string =>
-    others.find(({ report }) => report.key === key)?.name ?? names?.get(key) ?? key.slice(0, 8);
-  const all = keys.map(nameOf).toSorted();
+function describe(keys: readonly string[], { names, network }: Case): string {
+  const all = keys.map((key) => network.nameOf(key) ?? names?.get(key) ?? key.slice(0, 8)).toSorted();
   return all.length > 6 ? `${all.slice(0, 5).join(", ")} and ${all.length - 5} more` : all.join(", ");
 }
 
-function describeMissing(viewer: CoreReport, heard: readonly string[], question: SpareQuestion): string {
-  const known = new Set([...viewer.sets.values()].flatMap(keysOf));
-  const missing = [...known].filter((key) => key !== question.target.report.key && !heard.includes(key));
-  return missing.length === 0 ? "" : `; missing: ${describe(missing, question)}`;
+function describeMissing(wanted: Iterable<string>, heard: ReadonlySet<string>, given: Case): string {
+  const missing = [...new Set(wanted)].filter((key) => key !== given.target.key && !heard.has(key));
+  return missing.length === 0 ? "" : `; missing: ${describe(missing, given)}`;
 }
 
-/** Why a remaining Core needs the target now. */
-function objectionOf({ name, report }: NamedCore, question: SpareQuestion): string | undefined {
-  const { others, target } = question;
-  const reachesNow = reachable(report, [target, ...others]);
-  const heard = present(report, question).filter((key) => key !== target.report.key && reachesNow(key));
-  if (!largestQuorum(report.sets, heard).has(report.key))
-    return `${name} would have no quorum without it${describeMissing(report, heard, question)}`;
-  const reaches = reachable(report, others, target.report.key);
-  if (largestQuorum(report.sets, heard.filter(reaches)).has(report.key)) return undefined;
-  const lost = heard.filter((key) => !reaches(key));
-  return `${name} reaches ${describe(lost, question)} only through it`;
+/** The remaining validators of the cluster among these Cores that close ledgers, with what they hear. */
+function* viewers(
+  cores: Iterable<CoreReport>,
+  { hearing, network, target }: Case,
+): Generator<readonly [CoreReport, View]> {
+  for (const core of cores) {
+    const view = hearing.views.get(core);
+    if (view && core !== target && !network.trust.isWatcher(core.key)) yield [core, view];
+  }
+}
+
+/** Why a remaining Core needs the target's vote now. */
+function objectionOfFollowers(given: Case): string | undefined {
+  const { network, target } = given;
+  const losses = new Map<View, ReadonlySet<string>>();
+  for (const [core, view] of viewers(network.trust.followersOf(target.key), given)) {
+    const lost = remember(losses, view, () => view.quorum.lostWithout([target.key]));
+    if (view.quorum.members.has(core.key) && !lost.has(core.key)) continue;
+    const missing = describeMissing(network.trust.followedBy(core), view.heard, given);
+    return `${describe([core.key], given)} would have no quorum without it${missing}`;
+  }
+  return undefined;
+}
+
+/** Why a remaining Core needs the target to pass on the votes of others. */
+function objectionOfPaths(given: Case): string | undefined {
+  const { network, target } = given;
+  const { paths, trust } = network;
+  const passedOn = trust.followedBy(target);
+  for (const [core, { heard, quorum }] of viewers(paths.exposedBy(target), given)) {
+    const unheard = [...heard].filter(
+      (key) => key !== target.key && passedOn.has(key) && !paths.hasPath(key, core, target),
+    );
+    if (unheard.length === 0) continue;
+    if (quorum.members.has(core.key) && !quorum.lostWithout([target.key, ...unheard]).has(core.key)) continue;
+    const [name, voters] = [describe([core.key], given), describe(unheard, given)];
+    return unheard.every((key) => paths.hasPath(key, core))
+      ? `${name} reaches ${voters} only through it`
+      : `${name} is not known to reach ${voters} without it`;
+  }
+  return undefined;
 }
 
 /** Why validators that can't be queried, such as those outside the cluster, need the target now. */
-function objectionOfRest(question: SpareQuestion): string | undefined {
-  const { report } = question.target;
-  if (!isClosing(report)) return undefined;
-  const heard = present(report, question);
-  const rest = heard.filter((key) => key !== report.key);
-  const [before, after] = [largestQuorum(report.sets, heard), largestQuorum(report.sets, rest)];
-  const losers = rest.filter((key) => before.has(key) && !after.has(key));
-  const missing = describeMissing(report, heard, question);
-  if (losers.length > 0) return `${describe(losers, question)} would have no quorum without it${missing}`;
-  const isAlone = after.size === 0 && !question.others.some((other) => isClosing(other.report));
+function objectionOfRest(given: Case): string | undefined {
+  const { hearing, network, target } = given;
+  const view = hearing.views.get(target);
+  if (!view) return undefined;
+  const lost = view.quorum.lostWithout([target.key]);
+  const losers = [...lost].filter((key) => key !== target.key);
+  const missing = describeMissing(network.trust.followedBy(target), view.heard, given);
+  if (losers.length > 0) return `${describe(losers, given)} would have no quorum without it${missing}`;
+  const [follower] = viewers(network.trust.followersOf(target.key), given);
+  const isAlone = view.quorum.members.size === lost.size && follower === undefined;
   return isAlone ? `no other validator would close ledgers${missing}` : undefined;
 }
 
-function findObjection(question: SpareQuestion): string | undefined {
-  const closing = question.others.filter(({ report }) => isClosing(report));
-  const objections = closing.map((other) => objectionOf(other, question));
-  return objections.find((one) => one !== undefined) ?? objectionOfRest(question);
+/** Why validators outside the cluster need the target to pass on the votes of those inside. */
+function objectionOfGateway(given: Case): string | undefined {
+  const { hearing, network, target } = given;
+  const view = hearing.views.get(target);
+  if (!view) return undefined;
+  const unheard = [...view.heard].filter(
+    (key) => key !== target.key && network.paths.leavesOnlyThrough(key, target),
+  );
+  const losers = [...view.quorum.lostWithout([target.key, ...unheard])].filter(
+    (key) => network.nameOf(key) === undefined,
+  );
+  if (losers.length === 0) return undefined;
+  return `${describe(losers, given)} ${losers.length === 1 ? "reaches" : "reach"} ${describe(unheard, given)} only through it`;
+}
+
+/** True if the set is not satisfied without this key, even with all other members up. */
+function alwaysNeeds(set: QuorumSet, key: string): boolean {
+  return !isSatisfied(set, { has: (one) => one !== key });
 }
 
 /**
- * Decides whether a network can spare a Core: whether every validator that closes ledgers now still has a quorum
- * without it, among the validators that it hears and can reach without it.
+ * Why the target's organization, or another inner set that holds it, needs it now. The network may go on without an
+ * organization, but then has less room for a failure of any other. Objects only if a missing member's return would help.
+ */
+function objectionOfOrganization(given: Case): string | undefined {
+  const { hearing, network, target } = given;
+  if (!isClosing(target)) return undefined;
+  const rest = { has: (key: string): boolean => key !== target.key && hearing.voters.has(key) };
+  for (const set of network.trust.innerSetsWith(target.key)) {
+    if (isSatisfied(set, rest)) continue;
+    const missing = describeMissing(keysOf(set), hearing.voters, given);
+    if (missing !== "" && !keysOf(set).some(rest.has))
+      return `its organization would have no validator left${missing}`;
+    if (isSatisfied(set, hearing.voters) && !alwaysNeeds(set, target.key))
+      return `its organization would fall below ${set.threshold} of ${set.members.length} without it${missing}`;
+  }
+  return undefined;
+}
+
+function findObjection(given: Case): string | undefined {
+  return (
+    objectionOfFollowers(given) ??
+    objectionOfPaths(given) ??
+    objectionOfRest(given) ??
+    objectionOfGateway(given) ??
+    objectionOfOrganization(given)
+  );
+}
+
+/** Why no wait would help. */
+function findLastingObjection(given: Case): string | undefined {
+  const { target } = given;
+  const { trust } = given.network;
+  const needy = trust.dependentsOf(target.key);
+  if (needy.length > 0)
+    return `${describe(needy, given)} would have no quorum without it, even with every other validator up`;
+  const isOnly =
+    target.sets.has(target.key) &&
+    trust.followedBy(target).size === 1 &&
+    trust.followersOf(target.key).every((core) => core === target || trust.isWatcher(core.key));
+  return isOnly ? "it is the only validator of its network" : undefined;
+}
+
+/**
+ * Decides whether a network can spare one of its Cores: whether every validator that closes ledgers now still has a
+ * quorum without it, among the validators that it hears and can reach without it, and whether its organization stays
+ * present. Watchers may pause.
  *
  * What it can't know: that another validator is about to fail, and who outside the cluster depends on the target
  * without being in the transitive quorum of a Core here.
  */
-export function decideSpare(question: SpareQuestion): SpareDecision {
-  const { others, target } = question;
-  const sets = knownSets([target, ...others].map(({ report }) => report));
-  const { key } = target.report;
-  const needy = dependents(key, sets);
-  if (needy.length > 0) {
-    const reason = `${describe(needy, question)} would have no quorum without it, even with every other validator up`;
-    return { verdict: "never", reason };
-  }
-  if ([...sets].every(([owner, set]) => owner === key && keysOf(set).every((one) => one === key)))
-    return { verdict: "never", reason: "it is the only validator of its network" };
-  const objection = findObjection({ ...question, heardSince: 0 });
+export function decideSpareIn(
+  network: CoreNetwork,
+  target: CoreReport,
+  { heardSince, names }: SpareOptions,
+): SpareDecision {
+  const given = { network, target, names, hearing: network.hearing(0) };
+  const lasting = findLastingObjection(given);
+  if (lasting !== undefined) return { verdict: "never", reason: lasting };
+  const objection = findObjection(given);
   if (objection !== undefined) return { verdict: "wait", reason: objection };
-  if (findObjection(question) !== undefined)
-    return { verdict: "wait", reason: `the others must first vote on ledger ${question.heardSince}` };
-  return { verdict: "go", reason: "the others have a quorum without it" };
+  if (findObjection({ ...given, hearing: network.hearing(heardSince) }) !== undefined)
+    return { verdict: "wait", reason: `the others must first vote on ledger ${heardSince}` };
+  const isNeeded = network.trust.innerSetsWith(target.key).some((set) => alwaysNeeds(set, target.key));
+  const cost = isNeeded ? ", but its organization can't do without it, and is absent until it is back" : "";
+  return { verdict: "go", reason: `the others have a quorum without it${cost}` };
+}
+
+/** `decideSpareIn` for a single question. To ask about several Cores, make their CoreNetwork once. */
+export function decideSpare({ others, target, ...options }: SpareQuestion): SpareDecision {
+  return decideSpareIn(new CoreNetwork([target, ...others]), target.report, options);
 }

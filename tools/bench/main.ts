@@ -26,6 +26,7 @@ when it ends. A part that fails does not stop the others; the exit code is then 
   allocations bytes that one review and one check of Core allocate
   inputs      hostile pods, network policies and log lines, against ordinary ones
   cli         the command line: its start, and status with 300 agents (Linux)
+  rollout     rollout's decision for each of 10, 100 and 1,000 validators
   injection   what webhook and policy add to the creation of a pod, on a real API server
   fence       what the admission policies add to a renewal of the Lease and to a write of the list
   connect     from a slice's change to an authenticated connection in each Core, on a real API server

@@ -54,6 +54,19 @@ const aims: readonly Aim[] = [
     figure: { what: change, of: `agent, ${fleet}`, at: 1_000 },
     over: { what: change, of: `agent, ${fleet}`, at: 10 },
   })),
+  {
+    part: "rollout",
+    label: "rollout: one pass over 100 validators that all trust each other",
+    aim: "under 1,000 ms",
+    figure: { what: "one pass", of: "all trust all", at: 100 },
+  },
+  {
+    part: "rollout",
+    label: "rollout: time for each connection among 1,000 validators ÷ among 100",
+    aim: "about 1",
+    figure: { what: "for each connection", of: "all trust a top tier", at: 1_000 },
+    over: { what: "for each connection", of: "all trust a top tier", at: 100 },
+  },
 ];
 
 /** The aims of these parts beside what was measured, as a table. Empty if the parts have no aims. */

@@ -194,6 +194,7 @@ export const tables: Readonly<Record<string, (result: PartResult) => readonly Ta
   growth,
   fleet,
   cli: ({ figures }) => [listed(figures)],
+  rollout: ({ figures }) => [listed(figures, true)],
   bundles: ({ figures }) => [
     listed(
       figures.filter(({ what }) => what === "size"),

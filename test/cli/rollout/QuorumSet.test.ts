@@ -3,7 +3,8 @@ import { test } from "node:test";
 import * as fc from "fast-check";
 import type { CoreReport } from "../../../cli/rollout/CoreReport.ts";
 import { decideSpare } from "../../../cli/rollout/decideSpare.ts";
-import { largestQuorum, type QuorumSet, readQuorumSet } from "../../../cli/rollout/QuorumSet.ts";
+import { Quorum } from "../../../cli/rollout/Quorum.ts";
+import { keysOf, largestQuorum, type QuorumSet, readQuorumSet } from "../../../cli/rollout/QuorumSet.ts";
 
 const keys = ["a", "b", "c", "d", "e", "f"];
 
@@ -53,7 +54,19 @@ test("the largest quorum is the union of all quorums that brute force finds", ()
   );
 });
 
-test("a Core is spared exactly if brute force finds that no validator, inside or outside, loses its quorum", () => {
+test("those who lose their quorum without some validators are those that brute force finds", () => {
+  fc.assert(
+    fc.property(networks, fc.subarray(keys), fc.subarray(keys, { maxLength: 2 }), (sets, present, gone) => {
+      const rest = present.filter((key) => !gone.includes(key));
+      const left = bruteForce(sets, rest);
+      const lost = new Set([...bruteForce(sets, present)].filter((key) => !left.has(key)));
+      assert.deepEqual(new Quorum(sets, present).lostWithout(gone), lost);
+    }),
+    { numRuns: 100 },
+  );
+});
+
+test("a Core is spared exactly if brute force finds that no validator, inside or outside, and no inner set loses its quorum", () => {
   const seen = new Set<string>();
   const others = keys.slice(1);
   fc.assert(
@@ -70,6 +83,7 @@ test("a Core is spared exactly if brute force finds that no validator, inside or
           const heard = new Map(up.map((one) => [one, 9]));
           const report: CoreReport = {
             key,
+            votes: true,
             state,
             sets,
             heard,
@@ -93,7 +107,21 @@ test("a Core is spared exactly if brute force finds that no validator, inside or
             present.filter((key) => key !== "a"),
           ).size <
           bruteForce(sets, present).size - 1;
-        const expected = harms(keys) ? "never" : harms(up) || closing.size === 1 ? "wait" : "go";
+        // A Core in the cluster that closes no ledgers is known not to count.
+        const voting = up.filter((key) => closing.has(key) || !inside.includes(key));
+        const isWeakened = (set: QuorumSet): boolean => {
+          const own = keysOf(set);
+          const [rest, all] = [voting, keys].map((nodes) =>
+            own.filter((key) => key !== "a" && nodes.includes(key)),
+          );
+          if (!own.includes("a") || !rest || !all) return false;
+          const breaks = hasSlice(set, voting) && !hasSlice(set, rest) && hasSlice(set, all);
+          return breaks || (rest.length === 0 && all.length > 0);
+        };
+        const inner = ({ members }: QuorumSet): readonly QuorumSet[] =>
+          members.flatMap((member) => (typeof member === "string" ? [] : [member, ...inner(member)]));
+        const waits = harms(up) || closing.size === 1 || [...sets.values()].flatMap(inner).some(isWeakened);
+        const expected = harms(keys) ? "never" : waits ? "wait" : "go";
         assert.equal(verdict, expected);
         seen.add(verdict);
       },

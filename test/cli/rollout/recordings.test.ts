@@ -54,6 +54,25 @@ describe("the recorded answers of real Cores", () => {
     assert.deepEqual(decide(recording.oneDown), { verdict: "wait", reason });
   });
 
+  test("say that a Core votes", () => {
+    assert.ok(read(recording.allUp).every(({ report }) => report.votes));
+  });
+
+  test("give Core's catch-up line in each of its forms, and no other status line", () => {
+    const answers = recording.allUp["v02-0"];
+    const catchUpOf = (...status: readonly string[]) =>
+      readCoreReport({ ...answers, info: { info: { ...answers.info.info, status } } })?.catchUp;
+    const others = ["Publishing 1 queued checkpoints [63-63]: Running", "Armed with network upgrades: …"];
+    // The first two are recorded; the last is from LedgerApplyManagerImpl.cpp, v27.1.0.
+    for (const line of [
+      "Waiting for trigger ledger: 31/33, ETA: 2s",
+      "Catching up to ledger 31: Running: catchup",
+      "Waiting for out-of-order ledger(s). Trigger ledger: 65",
+    ])
+      assert.equal(catchUpOf(line, ...others), line);
+    assert.equal(catchUpOf(...others), "");
+  });
+
   test("say the same as the fake Core's, with all up, just after a stop, and later", async () => {
     const scene = await RolloutScene.open("abcd");
     const fake = async (): Promise<Answers> => {

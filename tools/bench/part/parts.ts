@@ -16,6 +16,7 @@ import { measureInjection } from "../injection/measureInjection.ts";
 import { measureInputs } from "../inputs/measureInputs.ts";
 import { clientGo, configReloader, controllerRuntime } from "../peers/binaries.ts";
 import { preparePepr } from "../peers/preparePepr.ts";
+import { measureRollout } from "../rollout/measureRollout.ts";
 import { measureScale } from "../scale/measureScale.ts";
 import { onControlPlane } from "../server/onControlPlane.ts";
 import type { Settings } from "../settings.ts";
@@ -62,6 +63,7 @@ export const parts: Readonly<Record<string, Part>> = {
   allocations: async () => measureAllocations,
   inputs: async () => async () => measureInputs(),
   cli: async () => measureCli,
+  rollout: async () => async () => measureRollout(),
   injection: withControlPlane(measureInjection),
   fence: withControlPlane((settings, folder) =>
     onControlPlane(folder, (plane) => measureFence(plane, settings)),
