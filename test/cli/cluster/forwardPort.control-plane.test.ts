@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
 import type { ClusterClient } from "../../../cli/cluster/ClusterClient.ts";
 import { openCluster } from "../../../cli/cluster/openCluster.ts";
+import { PodAsker } from "../../../cli/cluster/PodAsker.ts";
 import { useControlPlane } from "../../control-plane/useControlPlane.ts";
 import { eventually, patience } from "../../lab/eventually.ts";
 import { RecordedTerminal } from "../../lab/RecordedTerminal.ts";
@@ -44,6 +45,20 @@ describe("a GET through port-forward", { skip: control.skip }, () => {
   test("reaches the pod's port, and resolves with its JSON", async () => {
     const answer = await api.forwardPod({ ...pod, port: 11626 }, "/info?compact=true", { signal });
     assert.deepEqual(answer, { line: "GET /info?compact=true HTTP/1.1", port: 11626 });
+  });
+
+  test("stands in for the pod proxy, which can't reach a pod without an address", async () => {
+    const answer = await new PodAsker(api).ask({ ...pod, port: 11627 }, "/status", { signal });
+    const value = { line: "GET /status HTTP/1.1", port: 11627 };
+    assert.deepEqual(answer, { state: "answered", route: "port-forward", value });
+  });
+
+  test("without its Upgrade header gets the words by which a gateway is recognized", async () => {
+    const path = `/api/v1/namespaces/${pod.namespace}/pods/${pod.name}/portforward`;
+    await assert.rejects(api.json({ path, query: { ports: 80 } }, { signal }), {
+      status: 400,
+      message: "Upgrade request required",
+    });
   });
 
   test("fails with the kubelet's words if the port is closed", async () => {

@@ -115,20 +115,25 @@ test("over any connections, a Core is spared exactly if flooding each vote leave
   fc.assert(
     fc.property(allSets, fc.subarray(pairs, { maxLength: 9 }), (sets, drawn) => {
       const links = [...drawn];
+      const followed = new Map(keys.map((key) => [key, followedBy(key, sets)]));
+      const peersOf = (key: string) =>
+        keys.filter((peer) => links.includes(`${key}-${peer}`) || links.includes(`${peer}-${key}`));
       const hears = (viewer: string, gone: string) =>
         followedBy(viewer, sets).filter((voter) => {
           const reached = new Set(voter === gone ? [] : [voter]);
           for (const relay of reached)
-            for (const peer of coreOf(relay, { sets, links }).report.peers)
-              if (peer !== gone && followedBy(peer, sets).includes(voter)) reached.add(peer);
+            for (const peer of peersOf(relay))
+              if (peer !== gone && followed.get(peer)?.includes(voter)) reached.add(peer);
           return reached.has(viewer);
         });
       const closes = (key: string, gone = "") =>
         largestQuorum(new Map(Object.entries(sets)), hears(key, gone)).has(key);
       // Every Core must close ledgers at first, so one that does not is connected along its quorum sets.
       for (const key of keys)
-        for (const one of followedBy(key, sets))
-          if (!closes(key)) links.push(...keysOf(sets[one] ?? of(0)).map((other) => `${one}-${other}`));
+        for (const one of followedBy(key, sets)) {
+          if (closes(key)) break;
+          links.push(...keysOf(sets[one] ?? of(0)).map((other) => `${one}-${other}`));
+        }
       const [target = assert.fail(), ...others] = keys.map((key) =>
         coreOf(key, { sets, links }, { heard: new Map(hears(key, "").map((voter) => [voter, 9])) }),
       );
