@@ -39,6 +39,15 @@ export class Neighborhood {
     this.#absent = validators.filter((one) => !isUp(one) && one.core.state !== "standalone");
   }
 
+  /** True if it was made from this list or a copy. */
+  isOf(validators: readonly Validator[]): boolean {
+    const own = this.#validators;
+    return (
+      own === validators ||
+      (own.length === validators.length && own.every((one, at) => one === validators[at]))
+    );
+  }
+
   /** The Cores that answer with the same passphrase. */
   networkOf({ network }: CoreReport): CoreNetwork {
     return remember(this.#networks, network, () => {

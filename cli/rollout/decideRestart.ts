@@ -29,11 +29,16 @@ export function isUp(validator: Validator): boolean {
   return report !== undefined && isClosing(report);
 }
 
-/** Each survey is analyzed once, because a rollout asks about every pod in it. */
-const neighborhoods = new WeakMap<Survey["validators"], Neighborhood>();
+/** Each list of validators is analyzed once, because a rollout asks about every pod in it. Keyed by its first entry. */
+const neighborhoods = new WeakMap<object, Neighborhood[]>();
 
 function neighborhoodOf({ validators }: Survey): Neighborhood {
-  return remember(neighborhoods, validators, () => new Neighborhood(validators));
+  const known = remember(neighborhoods, validators[0] ?? validators, () => []);
+  const found = known.find((one) => one.isOf(validators));
+  if (found) return found;
+  const neighborhood = new Neighborhood(validators);
+  known.push(neighborhood);
+  return neighborhood;
 }
 
 /** The other pods whose state matters to its restart. */

@@ -84,3 +84,17 @@ describe("a pod that a quorum set may name", () => {
     assert.equal(decide([...up("abcd"), validator("x", silent)]), "unknown: x: no answer");
   });
 });
+
+test("a survey is analyzed once, even if each question comes with a copy of its list", () => {
+  let reads = 0;
+  const { report } = coreOf("e", { sets });
+  const { peers } = report;
+  Object.defineProperty(report, "peers", { get: () => (reads += 1) && peers });
+  const validators = [...up("abcd"), validator("e", { state: "answers", report })];
+  decide(validators);
+  const once = reads;
+  decide([...validators]);
+  assert.equal(reads, once);
+  decide(validators.filter(({ name }) => name !== "b"));
+  assert.ok(reads > once);
+});
