@@ -18,6 +18,6 @@ export interface Terminal {
   readonly interactive: boolean;
   /** Standard input is a terminal, so child processes can prompt the user. */
   readonly answers: boolean;
-  /** Aborts on SIGINT or SIGTERM. After the first call, such a signal aborts instead of killing the process. */
+  /** Aborts on SIGINT, SIGTERM or SIGHUP. After the first call, such a signal aborts instead of killing the process. */
   interrupted(): AbortSignal;
 }

@@ -7,11 +7,13 @@ const emptyScreen = "\u001b[2J\u001b[H";
 
 const ending = new AbortController();
 
-// If the reader closes the pipe, as `| head` does, stop commands that would otherwise run until Ctrl-C.
-process.stdout.on("error", (error: NodeJS.ErrnoException) => {
-  if (error.code !== "EPIPE") throw error;
-  ending.abort();
-});
+// If the reader closes the pipe, as `| head` does, or the terminal hangs up, end as after Ctrl-C: a rollout may have an
+// image to put back.
+for (const stream of [process.stdout, process.stderr])
+  stream.on("error", (error: NodeJS.ErrnoException) => {
+    if (error.code !== "EPIPE" && error.code !== "EIO") throw error;
+    ending.abort();
+  });
 
 process.exitCode = await runCommandLine(process.argv.slice(2), {
   environment: process.env,
@@ -31,6 +33,8 @@ process.exitCode = await runCommandLine(process.argv.slice(2), {
   answers: process.stdin.isTTY,
   interrupted: () => {
     for (const signal of ["SIGINT", "SIGTERM"] as const) process.once(signal, () => ending.abort());
+    // One hangup can send two, from the shell and from the kernel, so the second must not kill.
+    process.on("SIGHUP", () => ending.abort());
     return ending.signal;
   },
 });

@@ -84,8 +84,7 @@ export class CoreSurvey {
       const changedAt = this.#changes.get(members) ?? Math.max(...closing.map(({ ledger }) => ledger));
       changes.set(members, changedAt);
       // The ledger after the last closed one may be under way already.
-      for (const { key, network: passphrase } of network)
-        heardSince.set(key, changedAt + 2).set(passphrase, changedAt + 2);
+      for (const { key } of network) heardSince.set(key, changedAt + 2);
     }
     this.#changes = changes;
     return heardSince;

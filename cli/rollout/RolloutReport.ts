@@ -8,6 +8,10 @@ export interface PodReport {
   readonly reason: string;
   /** For a restart: whether the network could spare the pod when the plan was made. */
   readonly outlook?: string;
+  /** For a restart: why the server or the controller rules it out. Nothing is changed then. */
+  readonly refusal?: string;
+  /** What the step costs, and what could not be rehearsed. */
+  readonly notes?: readonly string[];
   /** `started`: changed, but not confirmed. `left`: the plan does nothing to it. */
   readonly result: "planned" | "started" | "done" | "failed" | "left";
   readonly detail?: string;
@@ -22,6 +26,8 @@ export interface RolloutReport {
   /** The number of validator pods in scope. */
   readonly validators: number;
   readonly pods: readonly PodReport[];
+  /** The pods that did not serve when the run last looked, as `namespace/pod`. */
+  readonly down?: readonly string[];
 }
 
 export function countPods(count: number): string {
@@ -40,12 +46,21 @@ export function renderPlan(pods: readonly PodReport[]): string {
     .flatMap((row) => [
       line(row.pod, row.action, row.reason),
       ...("outlook" in row ? [line("", "", row.outlook)] : []),
+      ...("refusal" in row ? [line("", "", `refused: ${row.refusal}`)] : []),
+      ...("notes" in row ? row.notes.map((note) => line("", "", `note: ${note}`)) : []),
     ])
     .join("\n");
 }
 
-/** The last lines of a run. */
-export function renderSummary({ pods, result, validators }: RolloutReport): string {
+/** The last lines of a run. One that stopped names the pods that are down in its reason. */
+export function renderSummary(report: RolloutReport): string {
+  const { down, reason } = report;
+  return down && reason === undefined
+    ? `${renderCounts(report)}\nStill down: ${down.join(", ")}`
+    : renderCounts(report);
+}
+
+function renderCounts({ pods, result, validators }: RolloutReport): string {
   if (validators === 0)
     return 'No validator pods found. "kubectl stellar-peers status" finds pods that lack their labels.';
   if (pods.length === 0) return `Nothing to do for ${countPods(validators)}.`;

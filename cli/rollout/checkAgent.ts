@@ -1,4 +1,6 @@
-import type { ContainerStatus } from "../cluster/podContainers.ts";
+import { names } from "../../lib/contract/names.ts";
+import type { ClusterPod } from "../../lib/kube/KubeObject.ts";
+import { type ContainerStatus, statusOf } from "../cluster/podContainers.ts";
 import { pullFailures } from "../cluster/podObstacles.ts";
 import { describeCore } from "../status/plainWords.ts";
 import type { AgentReport } from "../status/readAgentReport.ts";
@@ -18,6 +20,31 @@ export function findAgentFailure(
   if (!hasCrashed || !before?.state?.running) return undefined;
   const { exitCode, message: last } = now?.state?.terminated ?? now?.lastState?.terminated ?? {};
   return `the new agent exits with code ${exitCode ?? "unknown"}${last ? `: ${last.trim().slice(-300)}` : ""}`;
+}
+
+/** Milliseconds that an agent must run after repeated crashes to count as running. */
+const steadyAfter = 60_000;
+
+/** Why a pod's agent does not run. A container in a crash loop is seen waiting, terminated and briefly running. */
+export function describeAgentFailure(pod: ClusterPod, now: number): string | undefined {
+  const { lastState, restartCount = 0, state } = statusOf(pod, names.container) ?? {};
+  if (pod.metadata.deletionTimestamp !== undefined) return undefined;
+  const reason = state?.waiting?.reason;
+  if (reason !== undefined) return /Creating|Initializing/.test(reason) ? undefined : reason;
+  const isLooping = restartCount > 1 && now - Date.parse(state?.running?.startedAt ?? "") < steadyAfter;
+  const { exitCode = 0 } = state?.terminated ?? (isLooping ? lastState?.terminated : undefined) ?? {};
+  return exitCode === 0 ? undefined : `exit code ${exitCode}`;
+}
+
+/** A container other than the agent that has stopped or was started again since `before`. */
+export function findRestartedContainer(before: ClusterPod, now: ClusterPod): string | undefined {
+  const running = before.status?.containerStatuses?.filter(
+    ({ name, state }) => name !== names.container && state?.running,
+  );
+  return running?.find(({ containerID, name }) => {
+    const status = statusOf(now, name);
+    return status?.containerID !== containerID || !status?.state?.running;
+  })?.name;
 }
 
 const verdicts = ["unknown", "waiting", "able", "healthy"];

@@ -1,6 +1,5 @@
 import { CommandError } from "../CommandError.ts";
 import type { Step } from "./planRollout.ts";
-import type { RestartOptions } from "./Restarter.ts";
 import type { RolloutContext } from "./RolloutApi.ts";
 import { leaseName } from "./withRolloutLease.ts";
 
@@ -13,7 +12,9 @@ interface Right {
   readonly name?: string;
 }
 
-interface Reach extends RestartOptions {
+interface Reach {
+  /** Delete pods instead of evicting them. */
+  readonly disableEviction: boolean;
   readonly leaseNamespace: string;
   /** The namespaces whose Cores are asked. */
   readonly asked: readonly string[];
@@ -55,17 +56,25 @@ function describe({ namespace, resource, subresource, verb }: Right): string {
   return `${verb} ${resource}${subresource ? `/${subresource}` : ""} in ${namespace}`;
 }
 
+export function rightsError(missing: readonly string[], outcome = "nothing was changed"): CommandError {
+  return new CommandError(
+    `${outcome}, because you may not: ${missing.join(", ")}; docs/rollout.md has a ClusterRole with these rights`,
+  );
+}
+
 /** Checks all permissions first, so that a missing one can't stop a rollout halfway. @throws CommandError */
 export async function checkRights(
   steps: readonly Step[],
   reach: Reach,
   { api, signal }: RolloutContext,
 ): Promise<void> {
-  const missing: string[] = [];
+  const unread = steps.flatMap((step) =>
+    step.action === "restart" || step.action === "needs-restart"
+      ? (step.candidate.owner.missingRight ?? [])
+      : [],
+  );
+  const missing = [...new Set(unread)];
   for (const [text, right] of new Map(rightsFor(steps, reach).map((one) => [describe(one), one])))
     if (!(await api.may(right, { signal }))) missing.push(text);
-  if (missing.length > 0)
-    throw new CommandError(
-      `nothing was changed, because you may not: ${missing.join(", ")}; docs/rollout.md has a ClusterRole with these rights`,
-    );
+  if (missing.length > 0) throw rightsError(missing);
 }

@@ -15,7 +15,7 @@ export interface Upgrade {
 export type UpgradeDecision =
   | { readonly action: "none" }
   | ({ readonly action: "upgrade"; readonly reason: string } & Upgrade)
-  | { readonly action: "restart"; readonly reason: string };
+  | { readonly action: "restart" | "unknown"; readonly reason: string };
 
 function upgraded(pod: ClusterPod, { image, version }: Upgrade): ClusterPod {
   const { metadata, spec = { containers: [] } } = pod;
@@ -35,23 +35,37 @@ function upgraded(pod: ClusterPod, { image, version }: Upgrade): ClusterPod {
   };
 }
 
+function hasTag(image: string): boolean {
+  return /:[\w][\w.-]*$/.test(image.replace(/@.*/, ""));
+}
+
 /**
  * Decides whether an agent differs from that of a new pod only in its image, the one part of a container that
- * Kubernetes lets a running pod change. It does if nothing would be outdated after the change.
+ * Kubernetes lets a running pod change. `admitted` is the image of a new pod after all admission. Without it, images
+ * are compared by tag or digest, since a policy may have moved them to a mirror.
  */
-export function decideUpgrade(pod: ClusterPod, settings: InjectionSettings): UpgradeDecision {
-  const outdated = describeOutdatedAgent(pod, settings);
-  if (outdated === undefined) return { action: "none" };
+export function decideUpgrade(
+  pod: ClusterPod,
+  settings: InjectionSettings,
+  admitted?: string,
+): UpgradeDecision {
   const { version } = settings;
-  const { image } = readAgentOptions({ metadata: pod.metadata }, settings).options;
-  const left = describeOutdatedAgent(upgraded(pod, { image, version }), settings);
+  const { image: configured } = readAgentOptions({ metadata: pod.metadata }, settings).options;
+  const left = describeOutdatedAgent(upgraded(pod, { image: configured, version }), settings);
   if (left !== undefined) return { action: "restart", reason: `its agent ${left}` };
   const { image: current = "", imagePullPolicy } = agentOf(pod) ?? {};
+  const image = admitted ?? configured;
+  const change = { action: "upgrade", image, version, reason: `${current} -> ${image}` } as const;
+  if (admitted === undefined ? image.includes("@") && !current.includes("@") : current !== image)
+    return change;
+  const outdated = describeOutdatedAgent(admitted === undefined ? pod : { metadata: pod.metadata }, settings);
+  if (outdated === undefined)
+    return admitted === undefined && current.includes("@") && !hasTag(current) && !image.includes("@")
+      ? { action: "unknown", reason: `${current} can't be compared with ${image}` }
+      : { action: "none" };
   const isPinned = pod.metadata.annotations?.[annotations.agentImage] !== undefined;
-  // Another webhook may have moved a pinned image to a mirror.
   const isKept = isPinned && !describeOutdatedAgent(upgraded(pod, { image: current, version }), settings);
-  if (!isKept && current !== image)
-    return { action: "upgrade", image, version, reason: `${current} -> ${image}` };
+  if (!isKept && current !== image) return change;
   if (!isPinned && imagePullPolicy === "Always" && !image.includes("@"))
     return {
       action: "restart",

@@ -1,12 +1,22 @@
-import type { ClusterPod, KubeObject } from "../../lib/kube/KubeObject.ts";
+import { labels } from "../../lib/contract/names.ts";
+import { type ClusterPod, type KubeObject, objectKey } from "../../lib/kube/KubeObject.ts";
+import { matchesSelector } from "../../lib/kube/matchesSelector.ts";
 import type { NamespaceLimits } from "../../webhook/inject/resources/findObstacles.ts";
-import { chooseInstallation, deployedSettings, type Installation } from "../cluster/Installation.ts";
+import {
+  chooseInstallation,
+  deployedSettings,
+  deployedVariables,
+  type Installation,
+} from "../cluster/Installation.ts";
+import { observe } from "../cluster/observe.ts";
 import { observeInstallations } from "../cluster/observeInstallations.ts";
 import { observeLimits } from "../cluster/observeLimits.ts";
 import { CommandError } from "../CommandError.ts";
 import { observeOwner, type Owner } from "./observeOwner.ts";
 import type { RolloutContext } from "./RolloutApi.ts";
+import type { PatchTrial, Trial } from "./Trial.ts";
 import { listValidators, type PodScope } from "./validatorPods.ts";
+import { type Check, waitFor } from "./waitFor.ts";
 
 interface NamespaceFacts {
   readonly namespaceLabels: Readonly<Record<string, string>>;
@@ -21,12 +31,19 @@ export interface Candidate extends NamespaceFacts {
   readonly pod: ClusterPod;
   readonly owner: Owner;
   readonly serverMinor: number;
+  /** The dry run of its replacement, once that was tried. */
+  readonly replacement?: Trial<ClusterPod>;
+  /** The dry run of its upgrade in place, once that was tried. */
+  readonly patch?: PatchTrial;
 }
 
 interface Candidates {
   readonly installations: readonly Installation[];
   readonly candidates: readonly Candidate[];
 }
+
+/** Milliseconds for controllers to follow a change that was made just before the rollout. */
+const settleGrace = 120_000;
 
 const viewerAdvice = "ask for the rights that docs/rollout.md lists";
 
@@ -52,8 +69,7 @@ async function readInstallations({ api, signal }: RolloutContext): Promise<reado
   return found.value;
 }
 
-/** Reads the validator pods in scope. Changes nothing. @throws CommandError */
-export async function observeCandidates(context: RolloutContext, scope: PodScope): Promise<Candidates> {
+async function readCandidates(context: RolloutContext, scope: PodScope): Promise<Candidates> {
   const { api, signal } = context;
   const installations = await readInstallations(context);
   const serverMinor = await api.minorVersion({ signal });
@@ -77,4 +93,54 @@ export async function observeCandidates(context: RolloutContext, scope: PodScope
       candidates.push({ ...facts, pod, serverMinor, owner: await observeOwner(pod, context) });
   }
   return { installations, candidates };
+}
+
+/** A replica of the webhook from before an upgrade. It may still answer, even while it drains, and with the old agent. */
+async function findOldReplica(installation: Installation, { api, clock, signal }: RolloutContext) {
+  if (installation.deployment.state !== "seen") return undefined;
+  const { metadata, spec } = installation.deployment.value;
+  const { namespace = "" } = metadata;
+  const collection = { apiVersion: "v1", kind: "Pod", namespace, labelSelector: `${labels.webhook}=true` };
+  const listed = await observe(api.list<ClusterPod>(collection, { signal }));
+  const wanted = deployedVariables(installation)["AGENT_IMAGE"];
+  return (listed.state === "seen" ? listed.value.items : []).find((pod) => {
+    const isOverdue = Date.parse(pod.metadata.deletionTimestamp ?? "") < clock.now();
+    const isOurs = matchesSelector(pod.metadata.labels ?? {}, spec?.selector);
+    const variables = pod.spec?.containers.flatMap(({ env = [] }) => env) ?? [];
+    const isOld = variables.some(({ name, value }) => name === "AGENT_IMAGE" && value !== wanted);
+    return isOurs && isOld && pod.status?.phase === "Running" && !isOverdue;
+  });
+}
+
+/**
+ * Reads the validator pods in scope, once the cluster has followed the changes that the plan depends on. Changes nothing.
+ * @throws CommandError
+ */
+export async function observeCandidates(
+  context: RolloutContext,
+  scope: PodScope & { readonly needsRevisions: boolean },
+): Promise<Candidates> {
+  const findLag = async ({ candidates }: Candidates) => {
+    for (const installation of new Set(candidates.flatMap((one) => one.installation ?? []))) {
+      const old = await findOldReplica(installation, context);
+      const advice = 'run "kubectl stellar-peers check"';
+      if (old)
+        return {
+          pod: objectKey(old),
+          waiting: "this replica of the webhook still injects the old agent",
+          advice,
+        };
+    }
+    const unseen = candidates.find(({ owner }) => scope.needsRevisions && owner.isUnobserved);
+    const waiting = "its StatefulSet's controller has not seen the last change";
+    return unseen && { pod: objectKey(unseen.pod), waiting, advice: "check kube-controller-manager" };
+  };
+  const settle = async (found: Candidates): Promise<Check<Candidates>> => {
+    const lag = await findLag(found);
+    return lag ? { ...lag, giveUp: { grace: settleGrace, advice: lag.advice } } : { done: found };
+  };
+  // An API server that can't be reached at all is an error, not a reason to wait.
+  const first = await settle(await readCandidates(context, scope));
+  if ("done" in first) return first.done;
+  return waitFor(first.pod, async () => settle(await readCandidates(context, scope)), context);
 }

@@ -1,7 +1,8 @@
-import { labels } from "../../lib/contract/names.ts";
+import { annotations, labels } from "../../lib/contract/names.ts";
 import { type ClusterPod, objectKey } from "../../lib/kube/KubeObject.ts";
 import { matchesSelector } from "../../lib/kube/matchesSelector.ts";
 import { missingDropPeers } from "../../webhook/inject/changedSettings.ts";
+import { readAgentOptions } from "../../webhook/inject/agentOptions.ts";
 import { planInjection } from "../../webhook/inject/planInjection.ts";
 import { hasEnded } from "../../webhook/inject/Pod.ts";
 import { withoutUsage } from "../../webhook/inject/resources/findObstacles.ts";
@@ -15,23 +16,35 @@ interface StepBase {
   /** `namespace/pod`. */
   readonly name: string;
   readonly pod: ClusterPod;
+  readonly candidate: Candidate;
   readonly reason: string;
 }
 
-export type UpgradeStep = StepBase & Upgrade & { readonly action: "upgrade" };
+export interface UpgradeStep extends StepBase, Upgrade {
+  readonly action: "upgrade";
+  /** The image has passed admission already, so no policy may change it further. */
+  readonly isFinal: boolean;
+}
 
 export interface RestartStep extends StepBase {
   readonly action: "restart";
-  readonly candidate: Candidate;
   /** The new pod must have an agent. */
   readonly getsAgent: boolean;
+  /** The image of that agent, as far as it is known. */
+  readonly agentImage: string | undefined;
 }
 
 /** `needs-restart`: left alone without `--restart`. `skip`: a rollout can't help it. */
-export type Step = UpgradeStep | RestartStep | (StepBase & { readonly action: "needs-restart" | "skip" });
+export type Step =
+  | UpgradeStep
+  | RestartStep
+  | (StepBase & { readonly action: "needs-restart" })
+  | (StepBase & { readonly action: "skip" });
 
 export interface PlanOptions {
-  readonly restart: "none" | "needed" | "all";
+  readonly restart: "none" | "needed" | "outdated" | "all";
+  /** Pods to leave alone, as `namespace/pod`. */
+  readonly skipped: ReadonlySet<string>;
   /** Restart only pods that were created before this time, in milliseconds since 1970. */
   readonly createdBefore?: number | undefined;
   /** Set if the user named a namespace: then `all` takes its validators even if it is not enabled. */
@@ -59,63 +72,110 @@ function findNoAgent(candidate: Candidate): { readonly reason: string; readonly 
 /** Skip reasons that are intentional. */
 const intended: ReadonlySet<string> = new Set(["namespace-not-enabled", "pod-disabled", "not-selected"]);
 
-function planPod(candidate: Candidate, options: PlanOptions): Step | undefined {
-  const { installation, namespaceLabels, owner, pod } = candidate;
-  const base = { name: objectKey(pod), pod };
-  const noAgent = findNoAgent(candidate);
-  const isInTemplate = owner.template !== undefined && agentOf(owner.template) !== undefined;
-  const restart = (reason: string): Step => {
-    if (owner.obstacle !== undefined)
-      return {
-        ...base,
-        action: "skip",
-        reason: `${reason}, but nothing would replace it: ${owner.obstacle}`,
-      };
-    if (owner.template && !hasValidatorLabels({ metadata: owner.template.metadata }))
-      return {
-        ...base,
-        action: "skip",
-        reason: `${reason}, but its template lacks the label ${labels.nodeType}, so the new pod could not be followed`,
-      };
-    if (options.restart === "none") return { ...base, action: "needs-restart", reason };
-    return { ...base, action: "restart", reason, candidate, getsAgent: isInTemplate || !noAgent };
-  };
-  const isOld = !(Date.parse(pod.metadata.creationTimestamp ?? "") >= (options.createdBefore ?? Infinity));
-  const isOurs = isInjected(pod) || namespaceLabels[labels.injection] === "enabled" || options.namespace;
-  if (options.restart === "all" && isOld && isOurs)
-    return restart(
-      noAgent && !isInTemplate ? `--restart=all; it gets no agent: ${noAgent.detail}` : "--restart=all",
+/** The agent of a new pod after all admission. A pod that pins another image than its template keeps its own. */
+function admittedImage({ pod, replacement }: Candidate): string | undefined {
+  if (replacement?.state !== "admitted") return undefined;
+  const [own, next] = [pod, replacement.value].map(
+    ({ metadata }) => metadata.annotations?.[annotations.agentImage],
+  );
+  return own === undefined || own === next ? agentOf(replacement.value)?.image : undefined;
+}
+
+function hasAgentInTemplate({ owner }: Candidate): boolean {
+  return owner.template !== undefined && agentOf(owner.template) !== undefined;
+}
+
+function skip(candidate: Candidate, reason: string): Step {
+  return { name: objectKey(candidate.pod), pod: candidate.pod, candidate, action: "skip", reason };
+}
+
+function planRestart(candidate: Candidate, reason: string, options: PlanOptions): Step {
+  const { installation, owner, pod, replacement } = candidate;
+  const { obstacle, template } = owner;
+  if (obstacle !== undefined) return skip(candidate, `${reason}, but nothing would replace it: ${obstacle}`);
+  if (template && !hasValidatorLabels({ metadata: template.metadata }))
+    return skip(
+      candidate,
+      `${reason}, but its template lacks the label ${labels.nodeType}, so the new pod could not be followed`,
     );
-  if (!isInjected(pod)) {
-    if (isInTemplate || !noAgent) return restart("it has no agent");
-    const reason = `it has no agent, and a new pod would get none: ${noAgent.detail}`;
-    return intended.has(noAgent.reason) ? undefined : { ...base, action: "skip", reason };
-  }
+  const base = { name: objectKey(pod), pod, candidate, reason };
+  if (options.restart === "none") return { ...base, action: "needs-restart" };
+  const getsAgent = hasAgentInTemplate(candidate) || !findNoAgent(candidate);
+  const next = replacement?.state === "admitted" ? replacement.value : (template ?? {});
+  const { image } = readAgentOptions(
+    { metadata: (template ?? pod).metadata },
+    deployedSettings(installation),
+  ).options;
+  return {
+    ...base,
+    action: "restart",
+    getsAgent,
+    agentImage: getsAgent ? (agentOf(next)?.image ?? image) : undefined,
+  };
+}
+
+/** Why the user wants this pod restarted, whatever its agent. */
+function findWish({ namespaceLabels, owner, pod }: Candidate, options: PlanOptions): string | undefined {
+  if (!isInjected(pod) && namespaceLabels[labels.injection] !== "enabled" && !options.namespace)
+    return undefined;
+  const isNew = Date.parse(pod.metadata.creationTimestamp ?? "") >= (options.createdBefore ?? Infinity);
+  if (options.restart === "all") return isNew ? undefined : "--restart=all";
+  if (options.restart !== "outdated") return undefined;
+  if (owner.missingRight !== undefined) return "its template can't be read";
+  return owner.isOutdated ? "its StatefulSet's template has changed" : undefined;
+}
+
+/** Why a pod whose agent only needs another image can't get it in place. */
+function findNotInPlace({ patch, pod }: Candidate): string | undefined {
+  if (patch?.state === "refused" || patch?.state === "harmful")
+    return `its agent can't be upgraded in place, because ${patch.detail}`;
+  const hasStarted =
+    pod.status?.phase !== "Pending" || pod.status.containerStatuses?.some(({ state }) => state?.running);
+  return hasStarted ? undefined : "its agent is outdated, and the pod has not started";
+}
+
+/** The step for a pod that has an agent. */
+function planInjected(candidate: Candidate, options: PlanOptions): Step | undefined {
+  const { installation, pod, replacement } = candidate;
+  const noAgent = findNoAgent(candidate);
   if (noAgent && intended.has(noAgent.reason)) return undefined;
   const settings = deployedSettings(installation);
-  const decision = decideUpgrade(pod, settings);
+  if (hasAgentInTemplate(candidate)) {
+    const isCurrent = ["none", "unknown"].includes(decideUpgrade(pod, settings).action);
+    const reason = `its agent is outdated, but is part of the pod's template: run "inject" on the manifest again`;
+    return isCurrent ? undefined : skip(candidate, reason);
+  }
+  const admitted = admittedImage(candidate);
+  const decision = decideUpgrade(pod, settings, admitted);
   // Only a restart adds a variable. If no restart is requested or possible, the image is still upgraded in place.
-  if (decision.action !== "restart" && !isInTemplate && !noAgent && missingDropPeers(pod, settings)) {
-    const step = restart("its pod lacks DROP_PEERS, so its agent drops no peer");
+  if (decision.action !== "restart" && !noAgent && missingDropPeers(pod, settings)) {
+    const step = planRestart(candidate, "its pod lacks DROP_PEERS, so its agent drops no peer", options);
     if (step.action === "restart" || decision.action === "none") return step;
   }
   if (decision.action === "none") return undefined;
-  if (isInTemplate) {
-    const reason = `its agent is outdated, but is part of the pod's template: run "inject" on the manifest again`;
-    return { ...base, action: "skip", reason };
+  if (decision.action === "unknown") {
+    const why = replacement && replacement.state !== "admitted" ? `: ${replacement.detail}` : "";
+    return skip(candidate, `${decision.reason} without a dry run of a new pod${why}`);
   }
-  if (decision.action === "upgrade" && pod.status?.phase !== "Pending") return { ...base, ...decision };
-  if (decision.action === "upgrade" && pod.status?.containerStatuses?.some(({ state }) => state?.running))
-    return { ...base, ...decision };
-  if (noAgent)
-    return {
-      ...base,
-      action: "skip",
-      reason: `${decision.reason}, but a new pod would get none: ${noAgent.detail}`,
-    };
-  return restart(
-    decision.action === "upgrade" ? "its agent is outdated, and the pod has not started" : decision.reason,
-  );
+  const obstacle = decision.action === "upgrade" ? findNotInPlace(candidate) : undefined;
+  if (decision.action === "upgrade" && obstacle === undefined)
+    return { name: objectKey(pod), pod, candidate, ...decision, isFinal: admitted !== undefined };
+  const reason = obstacle ?? decision.reason;
+  return noAgent
+    ? skip(candidate, `${reason}, but a new pod would get none: ${noAgent.detail}`)
+    : planRestart(candidate, reason, options);
+}
+
+function planPod(candidate: Candidate, options: PlanOptions): Step | undefined {
+  if (options.skipped.has(objectKey(candidate.pod))) return skip(candidate, "--skip");
+  const noAgent = hasAgentInTemplate(candidate) ? undefined : findNoAgent(candidate);
+  const wish = findWish(candidate, options);
+  if (wish !== undefined)
+    return planRestart(candidate, noAgent ? `${wish}; it gets no agent: ${noAgent.detail}` : wish, options);
+  if (isInjected(candidate.pod)) return planInjected(candidate, options);
+  if (!noAgent) return planRestart(candidate, "it has no agent", options);
+  if (intended.has(noAgent.reason)) return undefined;
+  return skip(candidate, `it has no agent, and a new pod would get none: ${noAgent.detail}`);
 }
 
 const order: readonly Step["action"][] = ["upgrade", "restart", "needs-restart", "skip"];

@@ -3,11 +3,13 @@ import { duration } from "../../lib/contract/settings/settingKinds.ts";
 import { type Clock, systemClock } from "../../lib/runtime/Clock.ts";
 import { exitCodes } from "../../lib/runtime/exitCodes.ts";
 import { clusterHelp, clusterOptions, openCluster } from "../cluster/openCluster.ts";
+import { PodAsker } from "../cluster/PodAsker.ts";
 import type { ClusterChoice } from "../cluster/readKubeconfig.ts";
 import type { Command } from "../Command.ts";
 import { CommandError } from "../CommandError.ts";
 import { readOutputFormat, renderData } from "../OutputFormat.ts";
 import { parseOptions } from "../parseOptions.ts";
+import { readPodReference } from "../PodReference.ts";
 import type { Terminal } from "../Terminal.ts";
 import { UsageError } from "../UsageError.ts";
 import { visibleLine } from "../visibleText.ts";
@@ -20,12 +22,14 @@ import { runRollout } from "./runRollout.ts";
 const rolloutHelp = `Bring the agents of running validators up to date, one pod at a time. An agent that differs only in its image is
 upgraded in place, while Core runs on. With --restart, other pods are restarted when their network can spare them.
 
-Usage: kubectl stellar-peers rollout [--restart[=all]] [-n NAMESPACE] [-l SELECTOR] [OPTIONS]
+Usage: kubectl stellar-peers rollout [--restart[=outdated|all]] [-n NAMESPACE] [-l SELECTOR] [OPTIONS]
 
       --restart               Also restart pods whose agent is missing, or differs in more than its image.
-      --restart=all           Restart every validator, as an upgrade of Core needs.
+      --restart=outdated      Also restart pods whose OnDelete StatefulSet has a new template, as for a new Core.
+      --restart=all           Restart every validator.
       --created-before TIME   With --restart=all, only pods created before TIME, such as 2026-01-31T12:00:00Z.
-      --dry-run               Print the plan, check your rights, and change nothing.
+      --skip POD              Neither change this pod nor wait for it. Every other check stays. May be repeated.
+      --dry-run               Print the plan, rehearse it on the server, check your rights, and change nothing.
   -y, --yes                   Do not ask before acting.
       --timeout DURATION      The longest wait for one pod, such as 90s or 2h (default: 5m in place, else no limit).
       --disable-eviction      Delete pods instead of evicting them, which bypasses PodDisruptionBudgets.
@@ -36,7 +40,8 @@ Usage: kubectl stellar-peers rollout [--restart[=all]] [-n NAMESPACE] [-l SELECT
   -o, --output json|yaml      Print a machine-readable report at the end; progress goes to standard error.
 ${clusterHelp}
 
-It acts with your own permissions, and checks them first. It keeps no state: after Ctrl-C, run it again.
+It acts with your own permissions, and checks them first. It keeps no state: after Ctrl-C, run the command
+that it prints.
 
 Exit codes: 0 the plan was carried out, 1 it stopped or you declined, 2 wrong usage.
 `;
@@ -52,14 +57,15 @@ const options = {
   output: { type: "string", short: "o" },
   restart: { type: "string" },
   selector: { type: "string", short: "l" },
+  skip: { type: "string", multiple: true },
   timeout: { type: "string" },
   yes: { type: "boolean", short: "y" },
 } as const;
 
 function readRestart(given: string | undefined): PlanOptions["restart"] {
   if (given === undefined) return "none";
-  if (given === "needed" || given === "all") return given;
-  throw new UsageError(`--restart=${given}: write --restart, or --restart=all`);
+  if (given === "needed" || given === "outdated" || given === "all") return given;
+  throw new UsageError(`--restart=${given}: write --restart, --restart=outdated or --restart=all`);
 }
 
 /** As in kubectl drain, 0 means no limit. */
@@ -78,12 +84,25 @@ function readTime(given: string | undefined): number | undefined {
   return time;
 }
 
+/** `pod` or `namespace/pod`. It may be outside `-n`, because pods of all namespaces can hold up a restart. */
+function readSkipped(given: string): string {
+  const { name, namespace } = readPodReference(given, undefined);
+  return namespace === undefined ? name : `${namespace}/${name}`;
+}
+
+/** Quotes an argument for a POSIX shell, if it needs that. */
+function quote(arg: string): string {
+  return /^[\w=/.,:@+-]+$/.test(arg) ? arg : `'${arg.replaceAll("'", String.raw`'\''`)}'`;
+}
+
 function readOptions(args: readonly string[]) {
   // Node's parser has no options whose value may be left out.
   const spelled = args.map((arg) => (arg === "--restart" ? "--restart=needed" : arg));
   const { values, positionals } = parseOptions(spelled, options);
   if (positionals.length > 0) {
-    const hint = positionals[0] === "all" ? "write --restart=all" : "choose pods with -n and -l";
+    const hint = /^(all|outdated)$/.test(positionals[0] ?? "")
+      ? `write --restart=${positionals[0]}`
+      : "choose pods with -n and -l";
     throw new UsageError(`${positionals.join(" ")}: rollout takes no arguments; ${hint}`);
   }
   // An unset shell variable must not widen a rollout to the whole cluster.
@@ -100,6 +119,7 @@ function readOptions(args: readonly string[]) {
   return {
     ...values,
     restart,
+    skip: (values.skip ?? []).map(readSkipped),
     createdBefore: readTime(values["created-before"]),
     timeout: readTimeout(values.timeout),
     format: readOutputFormat(values.output),
@@ -143,10 +163,11 @@ export async function rollout(
     print(visibleLine(`${new Date(clock.now()).toISOString().slice(11, 19)}  ${pod}: ${text}`));
   const confirm = async (question: string): Promise<boolean> => yes || ask(question, terminal, signal);
   const user = `${terminal.environment["USER"] ?? "someone"}@${hostname()}`;
+  const commandLine = ["kubectl stellar-peers rollout", ...args.map(quote)].join(" ");
   try {
     const report = await runRollout(
-      { ...chosen, user, print, confirm },
-      { api, clock, signal, say, timeout },
+      { ...chosen, commandLine, user, print, confirm },
+      { api, asker: new PodAsker(api), clock, signal, say, timeout },
     );
     terminal.stdout(renderData(report, format) ?? `${renderSummary(report)}\n`);
     if (report.reason !== undefined) throw new CommandError(report.reason);

@@ -1,24 +1,32 @@
-import { names } from "../../lib/contract/names.ts";
 import { ApiError } from "../../lib/kube/ApiError.ts";
 import { type ClusterPod, objectKey } from "../../lib/kube/KubeObject.ts";
+import { isReady, isTerminating } from "../../webhook/provision/survey/podHealth.ts";
 import { deployedSettings } from "../cluster/Installation.ts";
-import { agentOf, statusOf } from "../cluster/podContainers.ts";
 import { CommandError } from "../CommandError.ts";
+import { findUnreachableAgent, findUnreachableFleet } from "./checkReach.ts";
 import { checkRights } from "./checkRights.ts";
-import { CoreSurvey, type Survey } from "./CoreSurvey.ts";
-import { decideRestart } from "./decideRestart.ts";
+import { CoreSurvey } from "./CoreSurvey.ts";
+import { describePlan, findFailingImage } from "./describePlan.ts";
 import { type Candidate, observeCandidates } from "./observeCandidates.ts";
-import { type PlanOptions, planRollout, type RestartStep, type Step } from "./planRollout.ts";
-import { describeBudget, Restarter, type RestartOptions } from "./Restarter.ts";
-import { inRestartOrder } from "./restartOrder.ts";
+import { type FleetScope, listValidatorSets, observeFleetScope, resolveSkipped } from "./observeFleet.ts";
+import { membersOf } from "./observeOwner.ts";
+import type { PlanOptions, RestartStep, Step, UpgradeStep } from "./planRollout.ts";
+import { rehearsePlan } from "./rehearsePlan.ts";
+import type { RestartOptions } from "./removePod.ts";
+import { Restarter } from "./Restarter.ts";
 import type { RolloutContext } from "./RolloutApi.ts";
 import { countPods, type PodReport, renderPlan, type RolloutReport } from "./RolloutReport.ts";
 import { upgradeInPlace } from "./upgradeInPlace.ts";
-import type { PodScope } from "./validatorPods.ts";
+import { listValidators, type PodScope } from "./validatorPods.ts";
 import { withRolloutLease } from "./withRolloutLease.ts";
 
-export interface RolloutOptions extends PlanOptions, PodScope, RestartOptions {
+export interface RolloutOptions
+  extends Omit<PlanOptions, "skipped">, PodScope, Pick<RestartOptions, "disableEviction" | "force"> {
   readonly dryRun: boolean;
+  /** The values of `--skip`: `pod` or `namespace/pod`. */
+  readonly skip: readonly string[];
+  /** The command as the user can type it again. */
+  readonly commandLine: string;
   /** Shown to other rollouts as the holder of the Lease. */
   readonly user: string;
   /** Prints text that is not about a single pod. */
@@ -26,58 +34,91 @@ export interface RolloutOptions extends PlanOptions, PodScope, RestartOptions {
   readonly confirm: (question: string) => Promise<boolean>;
 }
 
-/** Validators in every namespace may depend on a pod, so all are asked if the user may list them. */
-async function openSurvey(
+/** A rehearsed plan. */
+interface Plan {
+  readonly candidates: readonly Candidate[];
+  readonly upgrades: readonly UpgradeStep[];
+  readonly restarts: readonly RestartStep[];
+  /** What is reported about each step. The run updates it. */
+  readonly rows: Map<Step, PodReport>;
+  readonly rules: RestartOptions;
+  readonly survey: CoreSurvey;
+  readonly leaseNamespace: string;
+  /** Why the plan can't be carried out. */
+  readonly refusal: string | undefined;
+}
+
+function openSurvey(
   restarts: readonly RestartStep[],
   candidates: readonly Candidate[],
-  { namespace, print }: RolloutOptions,
-  { api, signal }: RolloutContext,
-): Promise<CoreSurvey> {
-  const seesAll =
-    namespace === undefined || (await api.may({ verb: "list", group: "", resource: "pods" }, { signal }));
-  if (!seesAll)
-    print(`You may list pods only in ${namespace}, so validators elsewhere count as outside the cluster.`);
+  { namespace }: FleetScope,
+) {
   const ports = ({ metadata }: ClusterPod) => {
     const beside = candidates.find(({ pod }) => pod.metadata.namespace === metadata.namespace);
     return deployedSettings((beside ?? candidates[0])?.installation);
   };
-  return new CoreSurvey({
-    namespace: seesAll ? undefined : namespace,
-    targets: restarts.map(({ pod }) => pod),
-    ports,
-  });
+  return new CoreSurvey({ namespace, targets: restarts.map(({ pod }) => pod), ports });
 }
 
-/** Whether the pod could be restarted now, and why. */
-async function describeOutlook(
-  { pod }: RestartStep,
-  survey: Survey,
-  { disableEviction }: RolloutOptions,
-  { api, signal }: RolloutContext,
-): Promise<string> {
-  const { namespace = "", name = "", uid } = pod.metadata;
-  const target = survey.validators.find((one) => one.pod.metadata.uid === uid);
-  if (!target) return "now: the pod is gone";
-  const heardSince = new Map([...survey.heardSince.keys()].map((network) => [network, 0]));
-  const { reason, verdict } = decideRestart(target, { ...survey, heardSince });
-  const outlook = `${{ go: "now", wait: "not now", never: "never", unknown: "unknown" }[verdict]}: ${reason}`;
-  const options = { signal, dryRun: true, retryBudget: 0 };
-  const budget = disableEviction
-    ? undefined
-    : await api.evict({ namespace, name }, options).catch(describeBudget);
-  return budget ? `${outlook}; ${budget}: see --disable-eviction` : outlook;
+function findRefusedRestart(rows: readonly PodReport[]): string | undefined {
+  const [first, ...others] = rows.filter(({ refusal }) => refusal !== undefined);
+  const more = others.length > 0 ? ` (and ${countPods(others.length)} more)` : "";
+  return first && `nothing was changed; --skip leaves a pod out. ${first.pod}${more}: ${first.refusal}`;
 }
 
-/** Refuses an image that already fails in another pod, as it may after a killed rollout. */
-function refuseFailingImage(image: string, candidates: readonly Candidate[]): void {
-  for (const { pod } of candidates) {
-    const reason = statusOf(pod, names.container)?.state?.waiting?.reason;
-    if (agentOf(pod)?.image !== image || reason === undefined || /Creating|Initializing/.test(reason))
-      continue;
-    throw new CommandError(
-      `${objectKey(pod)} already has the image ${image}, and its agent does not run (${reason}); correct the chart's agent.image, or see: kubectl stellar-peers explain ${objectKey(pod)}`,
+/** Rehearses the plan, prints it, and checks all that could stop it halfway. Changes nothing. */
+async function makePlan(options: RolloutOptions, fleet: FleetScope, context: RolloutContext): Promise<Plan> {
+  const needsRevisions = options.restart === "outdated";
+  const { candidates, installations } = await observeCandidates(context, { ...options, needsRevisions });
+  const pods = await listValidators(context, fleet);
+  const sets = options.skip.length > 0 ? await listValidatorSets(fleet, context) : [];
+  const expected = [
+    ...sets.flatMap(membersOf),
+    ...new Set(candidates.flatMap(({ owner }) => owner.members ?? [])),
+  ];
+  const skipped = resolveSkipped(options.skip, pods, expected);
+  const rules = { ...options, skipped, visibleNamespace: fleet.namespace };
+  const steps = await rehearsePlan(candidates, rules, context);
+  const upgrades = steps.filter((step) => step.action === "upgrade");
+  const restarts = steps.filter((step) => step.action === "restart");
+  const survey = openSurvey(restarts, candidates, fleet);
+  const first = restarts.length > 0 ? await survey.take(context) : undefined;
+  if (first && fleet.namespace !== undefined)
+    options.print(
+      `You may list pods only in ${fleet.namespace}, so validators elsewhere count as outside the cluster.`,
     );
-  }
+  const rows = await describePlan(steps, first, rules, context);
+  if (steps.length > 0) options.print(`${renderPlan([...rows.values()])}\n`);
+  // Every rollout in the cluster must choose the same Lease, whichever release serves its pods.
+  const [leaseNamespace = ""] = installations.map((one) => deployedSettings(one).peersNamespace).toSorted();
+  const questioned = options.force ? [] : (first?.validators.filter(({ name }) => !skipped.has(name)) ?? []);
+  const asked = questioned.map(({ pod }) => pod.metadata.namespace ?? "");
+  await checkRights(steps, { ...options, leaseNamespace, asked }, context);
+  const counted = pods.filter((pod) => !skipped.has(objectKey(pod)));
+  const refusal =
+    findRefusedRestart([...rows.values()]) ??
+    findFailingImage(upgrades, counted, context.clock.now()) ??
+    (await findUnreachableAgent(upgrades, context)) ??
+    (first && (await findUnreachableFleet(first, context)));
+  return { candidates, upgrades, restarts, rows, rules, survey, leaseNamespace, refusal };
+}
+
+/** The pods that were down when the plan was made, and that the run has not brought back. */
+function downBefore({ candidates, rows }: Plan): readonly string[] {
+  const done = new Set([...rows.values()].filter(({ result }) => result === "done").map(({ pod }) => pod));
+  const down = candidates
+    .filter(({ pod }) => isTerminating(pod) || !isReady(pod))
+    .map(({ pod }) => objectKey(pod));
+  return down.filter((name) => !done.has(name));
+}
+
+function report(plan: Plan, result: RolloutReport["result"], down = downBefore(plan)): RolloutReport {
+  return {
+    result,
+    validators: plan.candidates.length,
+    pods: [...plan.rows.values()],
+    ...(down.length > 0 && { down }),
+  };
 }
 
 /** Rethrows an error that is a bug. */
@@ -88,64 +129,36 @@ function describeStop(error: unknown, signal: AbortSignal): string {
   throw error;
 }
 
-/** How to continue `--restart=all`. Creation times come from the server's clock, in whole seconds. */
-function describeResumption(restarts: readonly RestartStep[]): string {
+/** The command that continues a run. Creation times come from the server's clock, in whole seconds. */
+function describeResumption(
+  { restarts }: Plan,
+  { commandLine, createdBefore, restart }: RolloutOptions,
+): string {
+  if (restart !== "all" || createdBefore !== undefined || restarts.length === 0)
+    return `To go on, run: ${commandLine}`;
   const newest = Math.max(...restarts.map(({ pod }) => Date.parse(pod.metadata.creationTimestamp ?? "")));
   const time = new Date(newest + 1_000).toISOString().replace(".000", "");
-  return `To go on without restarting a pod twice, add --created-before=${time}`;
+  return `To go on without restarting a pod twice, run: ${commandLine} --created-before=${time}`;
 }
 
-/**
- * Plans a rollout, asks, and carries it out. It keeps no state: the pods say what is left to do.
- * @throws CommandError or ApiError only before anything is changed; later failures are in the report
- */
-export async function runRollout(options: RolloutOptions, context: RolloutContext): Promise<RolloutReport> {
-  const { candidates, installations } = await observeCandidates(context, options);
-  const steps = planRollout(candidates, options);
-  const upgrades = steps.filter((step) => step.action === "upgrade");
-  const restarts = steps.filter((step) => step.action === "restart");
-  const survey = restarts.length > 0 ? await openSurvey(restarts, candidates, options, context) : undefined;
-  const first = await survey?.take(context);
-  // Every rollout in the cluster must choose the same Lease, whichever release serves its pods.
-  const [leaseNamespace = ""] = installations.map((one) => deployedSettings(one).peersNamespace).toSorted();
-  const asked = first?.validators.map(({ pod }) => pod.metadata.namespace ?? "") ?? [];
-  const turns = inRestartOrder(
-    restarts.flatMap(({ name }) => first?.validators.find((one) => one.name === name) ?? []),
-  );
-  const turnOf = ({ name }: Step): number => turns.findIndex((one) => one.name === name);
-  const left = steps.filter(({ action }) => action !== "upgrade" && action !== "restart");
-  const pods = new Map<Step, PodReport>();
-  for (const step of [...upgrades, ...restarts.toSorted((a, b) => turnOf(a) - turnOf(b)), ...left]) {
-    const { action, name, reason } = step;
-    const outlook = step.action === "restart" &&
-      first && { outlook: await describeOutlook(step, first, options, context) };
-    pods.set(step, {
-      pod: name,
-      action,
-      reason,
-      ...outlook,
-      result: left.includes(step) ? "left" : "planned",
-    });
-  }
-  const report = (result: RolloutReport["result"]): RolloutReport => ({
-    result,
-    validators: candidates.length,
-    pods: [...pods.values()],
-  });
+/** The report of a run that ended early. Its reason is the last line that the user sees. */
+function stopped(partial: RolloutReport, why: string, resumption?: string): RolloutReport {
+  const down = partial.down && `Still down: ${partial.down.join(", ")}`;
+  return { ...partial, reason: [why, down, resumption].filter(Boolean).join(". ") };
+}
+
+async function carryOut(
+  plan: Plan,
+  options: RolloutOptions,
+  context: RolloutContext,
+): Promise<RolloutReport> {
+  const { leaseNamespace: namespace, restarts, rows, rules, survey, upgrades } = plan;
   const note = (step: Step, result: PodReport["result"], detail: string): void => {
-    const known = pods.get(step);
-    if (known) pods.set(step, { ...known, result, detail });
+    const known = rows.get(step);
+    if (known) rows.set(step, { ...known, result, detail });
     if (result !== "failed") context.say(step.name, detail);
   };
-  if (steps.length > 0) options.print(`${renderPlan([...pods.values()])}\n`);
-  await checkRights(steps, { ...options, leaseNamespace, asked: options.force ? [] : asked }, context);
-  for (const { image, pod } of upgrades)
-    if (agentOf(pod)?.image !== image) refuseFailingImage(image, candidates);
-  if (options.dryRun) return report("planned");
-  if (upgrades.length + restarts.length === 0) return report("done");
-  const how = options.force ? ", WITHOUT asking whether the network can spare them" : "";
-  const question = `Upgrade ${countPods(upgrades.length)} in place and restart ${countPods(restarts.length)}${how}?`;
-  if (!(await options.confirm(question))) return report("declined");
+  const restarter = new Restarter(restarts, { ...rules, survey, onProgress: note });
   try {
     for (const step of upgrades) {
       const detail = await upgradeInPlace(step, context).catch((error: unknown) => {
@@ -154,15 +167,29 @@ export async function runRollout(options: RolloutOptions, context: RolloutContex
       });
       note(step, "done", detail);
     }
-    if (survey)
-      await withRolloutLease({ namespace: leaseNamespace, user: options.user }, context, (held) =>
-        new Restarter(restarts, { ...options, survey, onProgress: note }, held).run(),
-      );
-    return report("done");
+    if (restarts.length > 0)
+      await withRolloutLease({ namespace, user: options.user }, context, (held) => restarter.run(held));
+    return report(plan, "done", restarter.down);
   } catch (error) {
-    const hasBegun =
-      options.restart === "all" && restarts.some((step) => pods.get(step)?.result !== "planned");
-    const reason = [describeStop(error, context.signal), ...(hasBegun ? [describeResumption(restarts)] : [])];
-    return { ...report("stopped"), reason: reason.join(". ") };
+    const hasBegun = restarts.some((step) => rows.get(step)?.result !== "planned");
+    const resumption = hasBegun || context.signal.aborted ? describeResumption(plan, options) : undefined;
+    return stopped(report(plan, "stopped", restarter.down), describeStop(error, context.signal), resumption);
   }
+}
+
+/**
+ * Plans a rollout, asks, and carries it out. It keeps no state: the pods say what is left to do.
+ * @throws CommandError or ApiError only before anything is changed; later failures are in the report
+ */
+export async function runRollout(options: RolloutOptions, given: RolloutContext): Promise<RolloutReport> {
+  const fleet = await observeFleetScope(options.namespace, given);
+  const context = { ...given, unlabeled: fleet.unlabeled };
+  const plan = await makePlan(options, fleet, context);
+  const { refusal, restarts, upgrades } = plan;
+  if (refusal !== undefined) return stopped(report(plan, "stopped"), refusal);
+  if (options.dryRun) return report(plan, "planned");
+  if (upgrades.length + restarts.length === 0) return report(plan, "done");
+  const how = options.force ? ", WITHOUT asking whether the network can spare them, which may stop it" : "";
+  const question = `Upgrade ${countPods(upgrades.length)} in place and restart ${countPods(restarts.length)}${how}?`;
+  return (await options.confirm(question)) ? carryOut(plan, options, context) : report(plan, "declined");
 }

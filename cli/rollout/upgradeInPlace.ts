@@ -1,12 +1,13 @@
 import { annotations, names } from "../../lib/contract/names.ts";
 import { type ClusterPod, objectKey } from "../../lib/kube/KubeObject.ts";
-import { observe } from "../cluster/observe.ts";
 import { agentOf, statusOf } from "../cluster/podContainers.ts";
 import { CommandError } from "../CommandError.ts";
-import { type AgentAnswer, observeAgents } from "../status/observeAgents.ts";
+import type { AgentAnswer } from "../status/observeAgents.ts";
 import { describeCore } from "../status/plainWords.ts";
 import type { AgentReport } from "../status/readAgentReport.ts";
-import { findAgentFailure, findRegression } from "./checkAgent.ts";
+import { askAgent } from "./askAgent.ts";
+import { findAgentFailure, findRegression, findRestartedContainer } from "./checkAgent.ts";
+import { type AgentChange, findSideEffect, patchAgent, reread, tryPatch, tryUpgrade } from "./patchAgent.ts";
 import type { UpgradeStep } from "./planRollout.ts";
 import type { RolloutContext } from "./RolloutApi.ts";
 import { type Check, waitFor } from "./waitFor.ts";
@@ -17,45 +18,22 @@ const startTimeout = 300_000;
 /** Milliseconds for the old agent to run again. */
 const rollbackTimeout = 60_000;
 
-const fieldManager = "kubectl-stellar-peers";
-
-function referenceTo({ metadata: { namespace = "", name = "" } }: ClusterPod) {
-  return { apiVersion: "v1", kind: "Pod", namespace, name };
+/** Makes a patch that a dry run just before has shown to change only the agent. @throws CommandError if it has not */
+async function patchSafely(pod: ClusterPod, change: AgentChange, context: RolloutContext): Promise<void> {
+  const trial = await tryPatch(pod, change, context);
+  if (trial.state !== "admitted") throw new CommandError(trial.detail);
+  const effect = findSideEffect(pod, await patchAgent(pod, change, context));
+  if (effect !== undefined) throw new CommandError(`a policy has also changed ${effect}`);
 }
 
-/** The pod as it is now; undefined if it is gone or replaced. */
-async function reread(pod: ClusterPod, { api, signal }: RolloutContext): Promise<ClusterPod | undefined> {
-  const found = await observe(api.get<ClusterPod>(referenceTo(pod), { signal }));
-  if (found.state === "unknown") throw new CommandError(found.detail);
-  const now = found.state === "seen" ? found.value : undefined;
-  return now?.metadata.uid === pod.metadata.uid && !now?.metadata.deletionTimestamp ? now : undefined;
-}
-
-/** Asks a pod's agent for its status. */
-export async function askAgent(pod: ClusterPod, { api, signal }: RolloutContext): Promise<AgentAnswer> {
-  const answer = (await observeAgents(api, [pod], signal)).get(objectKey(pod));
-  return answer ?? { state: "unreachable", detail: "the pod has no agent" };
-}
-
-/** Patches this pod, and never a replacement with the same name. */
-function patchPod(pod: ClusterPod, change: object, { api, signal }: RolloutContext): Promise<ClusterPod> {
-  const body = [{ op: "test", path: "/metadata/uid", value: pod.metadata.uid }, change];
-  return api.patch<ClusterPod>(referenceTo(pod), { type: "json", body }, { signal, fieldManager });
-}
-
-function setImage(pod: ClusterPod, value: string, context: RolloutContext): Promise<ClusterPod> {
-  const isAgent = ({ name }: { readonly name: string }): boolean => name === names.container;
-  const list = pod.spec?.containers.some(isAgent) ? "containers" : "initContainers";
-  const path = `/spec/${list}/${pod.spec?.[list]?.findIndex(isAgent)}/image`;
-  return patchPod(pod, { op: "replace", path, value }, context);
-}
-
-function setVersion(pod: ClusterPod, version: string, context: RolloutContext): Promise<ClusterPod> {
-  const { injectedVersion } = annotations;
-  const change = pod.metadata.annotations
-    ? { op: "add", path: `/metadata/annotations/${injectedVersion.replace("/", "~1")}`, value: version }
-    : { op: "add", path: "/metadata/annotations", value: { [injectedVersion]: version } };
-  return patchPod(pod, change, context);
+/** Marks the pod as upgraded, unless it is gone. */
+async function markVersion(old: ClusterPod, version: string, context: RolloutContext): Promise<void> {
+  const pod = await reread(old, context);
+  if (!pod || pod.metadata.annotations?.[annotations.injectedVersion] === version) return;
+  await patchSafely(pod, { version }, context).catch((error: unknown) => {
+    if (!(error instanceof CommandError)) throw error;
+    throw new CommandError(`${objectKey(pod)}: its agent's version was not recorded: ${error.message}`);
+  });
 }
 
 /** `before`: the pod at the moment of the change. `old`: the old agent's report. */
@@ -88,12 +66,14 @@ async function rollBack(pod: ClusterPod, image: string, interrupted: RolloutCont
   const containerOf = (one: ClusterPod): string | undefined => statusOf(one, names.container)?.containerID;
   let failed: string | undefined;
   try {
-    if (!(await reread(pod, context))) return "there is nothing to put back";
-    const current = containerOf(await setImage(pod, image, context));
-    if (current !== containerOf(pod)) failed = current;
+    const now = await reread(pod, context);
+    if (!now) return "there is nothing to put back";
+    await patchSafely(now, { image }, context);
+    if (containerOf(now) !== containerOf(pod)) failed = containerOf(now);
   } catch (error) {
     const command = `kubectl -n ${pod.metadata.namespace} set image pod/${pod.metadata.name} ${names.container}=${image}`;
-    return `the old image could NOT be put back (${error instanceof Error ? error.message : String(error)}), so run: ${command}`;
+    const when = error instanceof CommandError ? "correct that and run" : "run";
+    return `the old image could NOT be put back (${error instanceof Error ? error.message : String(error)}), so ${when}: ${command}`;
   }
   if (interrupted.signal.aborted) return "the old image is back";
   const check = async (): Promise<Check<string>> => {
@@ -112,35 +92,58 @@ async function rollBack(pod: ClusterPod, image: string, interrupted: RolloutCont
   );
 }
 
-/**
- * Changes the image of a pod's agent, which restarts that container alone, and waits until the new agent is as healthy
- * as the old one. Only then does it mark the pod as upgraded. Resolves with a line for the user.
- * @throws CommandError after it has restored the old image
- */
-export async function upgradeInPlace(step: UpgradeStep, context: RolloutContext): Promise<string> {
-  const { image, name, version } = step;
-  const pod = await reread(step.pod, context);
-  if (!pod) return "the pod was replaced meanwhile";
-  const former = agentOf(pod)?.image ?? "";
-  if (former === image) {
-    await setVersion(pod, version, context);
-    return `keeps ${image}`;
-  }
-  const old = await askAgent(pod, context);
+/** Waits until the new agent is as healthy as the old one. @throws CommandError after it has restored the old image */
+async function replaceAgent(
+  pod: ClusterPod,
+  old: AgentAnswer,
+  step: UpgradeStep,
+  context: RolloutContext,
+): Promise<AgentReport> {
+  const { image, name } = step;
   context.say(name, `changing the agent's image to ${image}`);
-  let report: AgentReport;
   try {
-    const before = await setImage(pod, image, context);
+    const before = await patchAgent(pod, { image }, context);
+    const effect = findSideEffect(pod, before);
+    if (effect !== undefined)
+      throw new CommandError(`${name}: a policy has also changed ${effect}, which the dry run did not show`);
     const timeout = context.timeout === Infinity ? startTimeout : context.timeout;
-    report = await waitFor(name, () => checkNewAgent(before, old, context), { ...context, timeout });
+    return await waitFor(name, () => checkNewAgent(before, old, context), { ...context, timeout });
   } catch (error) {
     const message = error instanceof Error ? error.message : String(error);
     const known = error instanceof CommandError ? message : `${name}: ${message}`;
     const why = context.signal.aborted ? `${name}: interrupted` : known;
-    throw new CommandError(`${why}; ${await rollBack(pod, former, context)}`, { cause: error });
+    throw new CommandError(`${why}; ${await rollBack(pod, agentOf(pod)?.image ?? "", context)}`, {
+      cause: error,
+    });
   }
+}
+
+/**
+ * Changes the image of a pod's agent, which restarts that container alone, and confirms that. Only then does it mark
+ * the pod as upgraded. Resolves with a line for the user. @throws CommandError
+ */
+export async function upgradeInPlace(step: UpgradeStep, context: RolloutContext): Promise<string> {
+  const { name, version } = step;
+  // Asking may take seconds, so it comes before the dry run.
+  const old = await askAgent(step.pod, context);
+  const pod = await reread(step.pod, context);
+  if (!pod) return "the pod was replaced meanwhile";
+  const trial = await tryUpgrade(pod, step, context);
+  if (trial.state !== "admitted")
+    throw new CommandError(
+      `${name} was left as it is, because ${trial.detail}; run this again for a new plan`,
+    );
+  const former = agentOf(pod)?.image;
+  const report =
+    agentOf(trial.value)?.image === former ? undefined : await replaceAgent(pod, old, step, context);
   // The chart does not know the webhook's version if the values set its image. The webhook and the agent share a
   // version.
-  await setVersion(pod, version === "unknown" ? report.version : version, context);
+  await markVersion(pod, version === "unknown" ? (report?.version ?? version) : version, context);
+  const restarted = findRestartedContainer(pod, (await reread(pod, context)) ?? pod);
+  if (restarted !== undefined)
+    throw new CommandError(
+      `${name}: container ${restarted} restarted while the agent was upgraded; see why with: kubectl -n ${pod.metadata.namespace} describe pod ${pod.metadata.name}`,
+    );
+  if (!report) return `keeps ${former}`;
   return `upgraded in place: agent ${report.version} answers, Core is ${describeCore(report.core)}`;
 }

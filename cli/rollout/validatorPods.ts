@@ -4,6 +4,7 @@ import type { DroppedObject } from "../../lib/kube/ObjectFilter.ts";
 import { keptMetadata } from "../../lib/kube/keepFields.ts";
 import { hasCompleted, isValidator, type Pod } from "../../webhook/inject/Pod.ts";
 import { CommandError } from "../CommandError.ts";
+import { controllerReference } from "./observeOwner.ts";
 import type { RolloutContext } from "./RolloutApi.ts";
 
 const keep = {
@@ -23,18 +24,27 @@ export interface PodScope {
 
 /** Lists the pods that are validators, request an agent or have one, by name. Selectors have no "or". */
 export async function listValidators(
-  { api, signal }: Pick<RolloutContext, "api" | "signal">,
+  { api, signal, unlabeled = [] }: Pick<RolloutContext, "api" | "signal" | "unlabeled">,
   { namespace, selector }: PodScope,
 ): Promise<readonly ClusterPod[]> {
   const found = new Map<string, ClusterPod>();
   const dropped: DroppedObject[] = [];
   const options = { signal, keep, onDropped: (one: DroppedObject) => void dropped.push(one) };
-  for (const own of [labels.nodeType, `${labels.injection}=enabled`, `${labels.injected}=true`]) {
-    const labelSelector = selector ? `${own},${selector}` : own;
-    const collection = { apiVersion: "v1", kind: "Pod", labelSelector, ...(namespace && { namespace }) };
+  const add = async (
+    own: string,
+    within: string | undefined,
+    isIt: (pod: ClusterPod) => boolean,
+  ): Promise<void> => {
+    const labelSelector = [own, selector].filter(Boolean).join(",");
+    const collection = { apiVersion: "v1", kind: "Pod", labelSelector, ...(within && { namespace: within }) };
     for (const pod of (await api.list<ClusterPod>(collection, options)).items)
-      if (mayRunCore(pod)) found.set(`${pod.metadata.namespace}/${pod.metadata.name}`, pod);
-  }
+      if (isIt(pod) && mayRunCore(pod)) found.set(`${pod.metadata.namespace}/${pod.metadata.name}`, pod);
+  };
+  for (const own of [labels.nodeType, `${labels.injection}=enabled`, `${labels.injected}=true`])
+    await add(own, namespace, hasValidatorLabels);
+  for (const set of unlabeled)
+    if ((namespace ?? set.namespace) === set.namespace)
+      await add(set.selector, set.namespace, (pod) => controllerReference(pod)?.name === set.name);
   const [large] = dropped;
   if (large) throw new CommandError(`${large.namespace}/${large.name} can't be judged: ${large.detail}`);
   return [...found].toSorted(([a], [b]) => a.localeCompare(b, "en", { numeric: true })).map(([, pod]) => pod);
@@ -49,7 +59,5 @@ export function hasValidatorLabels(pod: Pick<Pod, "metadata">): boolean {
 /** Leaves out the pods of Jobs, which end by themselves. */
 function mayRunCore(pod: ClusterPod): boolean {
   const isOver = hasCompleted(pod) && pod.metadata.deletionTimestamp === undefined;
-  return (
-    hasValidatorLabels(pod) && !isOver && !pod.metadata.ownerReferences?.some(({ kind }) => kind === "Job")
-  );
+  return !isOver && !pod.metadata.ownerReferences?.some(({ kind }) => kind === "Job");
 }

@@ -2,15 +2,16 @@ import { ApiError } from "../../lib/kube/ApiError.ts";
 import { CommandError } from "../CommandError.ts";
 import type { RolloutContext } from "./RolloutApi.ts";
 
+/** Why a wait goes on. */
+export interface Waiting {
+  readonly pod: string;
+  readonly waiting: string;
+  /** Set if waiting is unlikely to help: the wait ends when such results last for `grace` milliseconds. */
+  readonly giveUp?: { readonly grace: number; readonly advice: string };
+}
+
 /** The result of one check: what was awaited, or why the wait goes on. */
-export type Check<T> =
-  | { readonly done: T }
-  | {
-      readonly pod: string;
-      readonly waiting: string;
-      /** Set if waiting is unlikely to help: the wait ends when such results last for `grace` milliseconds. */
-      readonly giveUp?: { readonly grace: number; readonly advice: string };
-    };
+export type Check<T> = { readonly done: T } | Waiting;
 
 /** Milliseconds before a progress line repeats with other numbers. */
 const repeatAfter = 15_000;
@@ -30,7 +31,7 @@ export async function waitFor<T>(
   { clock, say, signal, timeout }: RolloutContext,
 ): Promise<T> {
   const begun = clock.monotonic();
-  let stuckSince: number | undefined;
+  let stuck: { readonly advice: string; readonly since: number } | undefined;
   let reported = { shape: "", at: 0 };
   for (;;) {
     const result = await check().catch((error: unknown): Check<T> => {
@@ -40,8 +41,8 @@ export async function waitFor<T>(
     if ("done" in result) return result.done;
     const { giveUp, pod, waiting } = result;
     const now = clock.monotonic();
-    stuckSince = giveUp && (stuckSince ?? now);
-    if (giveUp && now - (stuckSince ?? now) >= giveUp.grace)
+    if (giveUp?.advice !== stuck?.advice) stuck = giveUp && { advice: giveUp.advice, since: now };
+    if (giveUp && now - (stuck?.since ?? now) >= giveUp.grace)
       throw new CommandError(`${pod}: ${waiting}; ${giveUp.advice}`);
     if (now - begun >= timeout)
       throw new CommandError(`${pod}: timed out after ${timeout / 1_000} s: ${waiting}`);

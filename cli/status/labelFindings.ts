@@ -24,7 +24,7 @@ function labelStep(pod: ClusterPod): string {
   const workload = workloadOf(pod);
   const patch = { spec: { template: { metadata: { labels: { [labels.nodeType]: "Validator" } } } } };
   const command = workload
-    ? `kubectl -n ${namespace} patch ${workload.kind.toLowerCase()} ${workload.name} --type merge -p '${JSON.stringify(patch)}', which restarts its pods`
+    ? `kubectl -n ${namespace} patch ${workload.kind.toLowerCase()} ${workload.name} --type merge -p '${JSON.stringify(patch)}', which restarts its pods; with updateStrategy OnDelete, or if the template has the label already, run kubectl stellar-peers rollout --restart -n ${namespace}`
     : `add ${labels.nodeType}: Validator to pod ${name} and create it again`;
   return `if it is a validator: ${command}; if not, label it ${labels.injection}=disabled, or =enabled to connect it to the validators`;
 }

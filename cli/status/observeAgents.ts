@@ -13,6 +13,9 @@ import { maxTextLength } from "./boundedText.ts";
 import { isFormerStatus } from "./formerAgents.ts";
 import { type AgentReport, readAgentReport } from "./readAgentReport.ts";
 
+/** The calls that asking an agent needs. */
+export type AgentApi = Pick<ClusterApi, "may" | "proxyPod">;
+
 /** Reads the agent's port from its environment. With host networking or in a mesh, no probe names the port. */
 function agentPort(pod: ClusterPod): number {
   const { kind, variable } = agentVariables.health;
@@ -45,7 +48,7 @@ function answersFor(answer: unknown, { metadata }: ClusterPod): string | undefin
 }
 
 /** Whether the user may query the agents in a namespace. Checks once per namespace; a failed check counts as no. */
-function rightsToAsk(api: ClusterApi, signal: AbortSignal): (namespace: string) => Promise<boolean> {
+function rightsToAsk(api: AgentApi, signal: AbortSignal): (namespace: string) => Promise<boolean> {
   const known = new Map<string, Promise<boolean>>();
   const checkAccess = async (namespace: string): Promise<boolean> => {
     const right = { verb: "get", group: "", resource: "pods", subresource: "proxy", namespace };
@@ -72,7 +75,7 @@ function findMismatch(answer: unknown): { readonly mismatch?: string } {
 }
 
 interface Asking {
-  readonly api: ClusterApi;
+  readonly api: AgentApi;
   readonly mayAsk: (namespace: string) => Promise<boolean>;
   readonly signal: AbortSignal;
 }
@@ -110,7 +113,7 @@ async function ask(pod: ClusterPod, { api, mayAsk, signal }: Asking): Promise<Ag
  * (`pods/proxy`). One agent's failure does not affect the others. Keyed by `namespace/pod`.
  */
 export async function observeAgents(
-  api: ClusterApi,
+  api: AgentApi,
   pods: readonly ClusterPod[],
   signal: AbortSignal,
 ): Promise<ReadonlyMap<string, AgentAnswer>> {

@@ -83,6 +83,7 @@ export interface DeleteOptions extends CallOptions {
   readonly resourceVersion?: string;
   /** For a pod, 0 removes it at once without waiting for the kubelet. */
   readonly gracePeriodSeconds?: number;
+  readonly dryRun?: boolean;
 }
 
 export interface KubeList<T extends KubeObject> {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { spawn } from "node:child_process";
+import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
 import { once } from "node:events";
 import { chmod, copyFile, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { createServer } from "node:http";
@@ -101,36 +101,40 @@ describe("the program", { concurrency: 2 }, () => {
       assert.match(remarks, message);
     });
 
-  test("logs -f ends when its reader has seen enough", async () => {
-    const line = JSON.stringify({
-      level: "info",
-      time: "2026-03-01T00:00:10Z",
-      event: "peers.confirmed",
-      msg: "x",
+  for (const [when, end] of [
+    ["its reader has seen enough", (child: ChildProcessWithoutNullStreams) => child.stdout.destroy()],
+    ["its terminal hangs up", (child: ChildProcessWithoutNullStreams) => child.kill("SIGHUP")],
+  ] as const)
+    test(`logs -f ends as after Ctrl-C when ${when}`, async () => {
+      const line = JSON.stringify({
+        level: "info",
+        time: "2026-03-01T00:00:10Z",
+        event: "peers.confirmed",
+        msg: "x",
+      });
+      const server = createServer((_request, response) => {
+        const timer = setInterval(() => response.write(`${line}\n`), 10);
+        response.once("close", () => clearInterval(timer));
+      }).listen(0, "127.0.0.1");
+      await once(server, "listening");
+      const directory = await mkdtemp(join(tmpdir(), "reader-"));
+      const KUBECONFIG = join(directory, "kubeconfig");
+      const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+      await writeFile(KUBECONFIG, kubeconfigText({ url, ca: "", token: "a" }));
+      const args = [entry, "logs", "stellar/core-0", "-f"];
+      const child = spawn(process.execPath, args, { env: { ...environment, KUBECONFIG } });
+      const deadline = setTimeout(() => child.kill("SIGKILL"), longPatience);
+      try {
+        await once(child.stdout, "data");
+        end(child);
+        assert.deepEqual(await once(child, "exit"), [0, null]);
+      } finally {
+        clearTimeout(deadline);
+        server.close();
+        server.closeAllConnections();
+        await rm(directory, { recursive: true });
+      }
     });
-    const server = createServer((_request, response) => {
-      const timer = setInterval(() => response.write(`${line}\n`), 10);
-      response.once("close", () => clearInterval(timer));
-    }).listen(0, "127.0.0.1");
-    await once(server, "listening");
-    const directory = await mkdtemp(join(tmpdir(), "reader-"));
-    const KUBECONFIG = join(directory, "kubeconfig");
-    const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-    await writeFile(KUBECONFIG, kubeconfigText({ url, ca: "", token: "a" }));
-    const args = [entry, "logs", "stellar/core-0", "-f"];
-    const child = spawn(process.execPath, args, { env: { ...environment, KUBECONFIG } });
-    const deadline = setTimeout(() => child.kill("SIGKILL"), longPatience);
-    try {
-      await once(child.stdout, "data");
-      child.stdout.destroy();
-      assert.deepEqual(await once(child, "exit"), [0, null]);
-    } finally {
-      clearTimeout(deadline);
-      server.close();
-      server.closeAllConnections();
-      await rm(directory, { recursive: true });
-    }
-  });
 
   test("inject reads standard input, and writes nothing but the result to standard output", async () => {
     const manifest = "# a comment\nkind: ConfigMap\n";

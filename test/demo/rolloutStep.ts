@@ -22,6 +22,8 @@ async function changeAgentImage(stage: Stage): Promise<void> {
   await stage.api.patch(reference, { type: "json", body }, stage);
   for (const [pod, { process }] of stage.webhooks) {
     await process.stop();
+    const old = { apiVersion: "v1", kind: "Pod", namespace: names.namespace, name: pod };
+    await stage.api.delete(old, { signal: stage.signal, gracePeriodSeconds: 0 });
     await stage.startWebhook(pod);
     await eventually("the webhook is ready", longPatience, () => stage.webhooks.get(pod)?.ready());
   }

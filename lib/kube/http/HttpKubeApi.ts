@@ -126,7 +126,9 @@ export class HttpKubeApi implements KubeApi {
       ...(resourceVersion !== undefined && { resourceVersion }),
     };
     const grace = gracePeriodSeconds === undefined ? {} : { gracePeriodSeconds };
-    const body = { apiVersion: "v1", kind: "DeleteOptions", preconditions, ...grace };
+    // With a body, the server ignores the options in the query (apiserver v0.37, handlers/delete.go).
+    const dryRun = options.dryRun ? { dryRun: ["All"] } : {};
+    const body = { apiVersion: "v1", kind: "DeleteOptions", preconditions, ...grace, ...dryRun };
     await this.http.json({ method: "DELETE", path: resourcePath(reference), body }, options);
   }
 

@@ -1,5 +1,6 @@
 import { rollout } from "../../../cli/rollout/rolloutCommand.ts";
-import { CoreModel } from "../../lab/fake-core/CoreModel.ts";
+import { labels } from "../../../lib/contract/names.ts";
+import { CoreModel, type CoreModelOptions } from "../../lab/fake-core/CoreModel.ts";
 import { FakeNetwork } from "../../lab/fake-core/FakeNetwork.ts";
 import { VirtualClock } from "../../lab/VirtualClock.ts";
 import { RecordedTerminal } from "../../lab/RecordedTerminal.ts";
@@ -21,6 +22,10 @@ interface SceneOptions {
   readonly bare?: boolean;
   /** False: the Cores know no peers. */
   readonly connected?: boolean;
+  /** Pods of each StatefulSet. */
+  readonly replicas?: number;
+  /** Of the pods, in place of the label of a validator. */
+  readonly labels?: Readonly<Record<string, string>>;
 }
 
 /** Fake Cores in the pods of a RolloutCluster, in virtual time. An agent connects its Core to all others. */
@@ -44,26 +49,34 @@ export class RolloutScene implements Containers {
   /** Validators with one letter each as their names, after a minute of running. */
   static async open(
     letters: string,
-    { bare = false, connected = true, omits, threshold }: SceneOptions = {},
+    { bare = false, connected = true, omits, threshold, ...workload }: SceneOptions = {},
   ): Promise<RolloutScene> {
     const scene = new RolloutScene(threshold);
     await scene.cluster.install();
     scene.cluster.injects = !bare;
     scene.cluster.omits = omits;
-    for (const letter of letters) await scene.cluster.addValidator(letter);
+    for (const letter of letters) await scene.cluster.addValidator(letter, workload);
     scene.cluster.injects = true;
     scene.cluster.omits = undefined;
-    for (const letter of connected ? letters : "") scene.connect(`${letter}-0`);
+    for (const pod of connected ? scene.#cores.keys() : []) scene.connect(pod);
     await scene.clock.advance(60_000);
     return scene;
   }
 
+  /** Adds pods that follow the network without voting, such as those of an RPC server. */
+  async addWatchers(name: string, replicas: number): Promise<void> {
+    for (let ordinal = 0; ordinal < replicas; ordinal += 1)
+      this.core(`${name}-${ordinal}`, { quorumMember: false });
+    await this.cluster.addValidator(name, { replicas, labels: { [labels.injection]: "enabled" } });
+    await this.clock.advance(60_000);
+  }
+
   /** The pod's Core, which is created on first use. */
-  core(name: string): CoreModel {
+  core(name: string, options: Partial<CoreModelOptions> = {}): CoreModel {
     const { clock, network } = this;
     const core =
       this.#cores.get(name) ??
-      new CoreModel({ clock, network, name, address: this.#address(), passphrase: "test" });
+      new CoreModel({ clock, network, name, address: this.#address(), passphrase: "test", ...options });
     this.#cores.set(name, core);
     return core;
   }
@@ -99,7 +112,7 @@ export class RolloutScene implements Containers {
     const state = { hasEnded: false };
     void outcome.then(() => (state.hasEnded = true));
     for (let second = 0; !state.hasEnded; second += 1) {
-      if (second > 1_000) throw new Error(`the rollout does not end:\n${terminal.output}`);
+      if (second > 3_000) throw new Error(`the rollout does not end:\n${terminal.output}`);
       await this.clock.advance(1_000);
       const running = [...this.#cores.values()].filter((core) => core.running);
       this.mostStopped = Math.max(this.mostStopped, this.#cores.size - running.length);
@@ -132,4 +145,26 @@ export class RolloutScene implements Containers {
   #address(): string {
     return `10.0.0.${(this.#addresses += 1)}:11625`;
   }
+}
+
+/** The arguments of the command that a stopped run has printed. */
+export function printedCommand({ error }: Outcome): string {
+  const [, line] = /run: kubectl stellar-peers rollout (.*)$/.exec(error) ?? [];
+  if (line === undefined) throw new Error(`no command was printed: ${error}`);
+  return line.replaceAll("'", "");
+}
+
+/** A terminal that acts at the moment when the command prints a matching line. */
+export function onLine(pattern: RegExp, act: (terminal: RecordedTerminal) => unknown): RecordedTerminal {
+  const terminal = new RecordedTerminal();
+  terminal.stdout = (text) => {
+    terminal.output += text;
+    if (pattern.test(text)) act(terminal);
+  };
+  return terminal;
+}
+
+/** A terminal on which Ctrl-C follows a matching line. */
+export function interruptedAt(pattern: RegExp): RecordedTerminal {
+  return onLine(pattern, ({ interruption }) => interruption.abort());
 }

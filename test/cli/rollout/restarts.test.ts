@@ -3,7 +3,7 @@ import { describe, test } from "node:test";
 import { agentOf } from "../../../cli/cluster/podContainers.ts";
 import { neverAborted } from "../../lab/neverAborted.ts";
 import { namespace } from "../../lab/scenes/RolloutCluster.ts";
-import { RolloutScene } from "./RolloutScene.ts";
+import { onLine, RolloutScene } from "./RolloutScene.ts";
 
 const call = { signal: neverAborted };
 
@@ -92,10 +92,11 @@ describe("restarts", () => {
 
   test("stop if a running Core can't be asked", async () => {
     const scene = await RolloutScene.open("abcde", { threshold: 3 });
+    await scene.clock.advance(600_000);
     scene.core("e-0").fault = "reset";
     assert.match(
       (await scene.run("--yes --restart=all")).error,
-      /e-0: Core can't be asked on port 11626: .*--force/,
+      /e-0: Core can't be asked on port 11626: .*--skip/,
     );
     assert.deepEqual(scene.cluster.history, []);
   });
@@ -149,7 +150,14 @@ describe("restarts", () => {
     );
     await scene.cluster.install();
     scene.cluster.injects = false;
-    assert.match((await scene.run("--yes --restart")).error, /a-0: the new pod has no agent/);
+    assert.match((await scene.run("--yes --restart")).error, /a-0: a new pod would get no agent/);
+    scene.cluster.injects = true;
+    const { error } = await scene.run(
+      "--yes --restart",
+      undefined,
+      onLine(/evicted/, () => (scene.cluster.injects = false)),
+    );
+    assert.match(error, /a-0: the new pod has no agent/);
     assert.deepEqual(scene.cluster.history, evictions("a"));
   });
 

@@ -4,9 +4,10 @@ import { after, before, describe, it } from "node:test";
 import { parse } from "yaml";
 import type { ClusterClient } from "../../../cli/cluster/ClusterClient.ts";
 import { openCluster } from "../../../cli/cluster/openCluster.ts";
+import { PodAsker } from "../../../cli/cluster/PodAsker.ts";
 import { checkRights } from "../../../cli/rollout/checkRights.ts";
 import type { Step } from "../../../cli/rollout/planRollout.ts";
-import { describeBudget } from "../../../cli/rollout/Restarter.ts";
+import { describeBudget } from "../../../cli/rollout/rehearseRestart.ts";
 import type { RolloutContext } from "../../../cli/rollout/RolloutApi.ts";
 import { withRolloutLease } from "../../../cli/rollout/withRolloutLease.ts";
 import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
@@ -25,12 +26,19 @@ describe("a user with the rights that docs/rollout.md lists", { skip: control.sk
   function contextOf(as?: string): RolloutContext {
     const { api } = openCluster({ kubeconfig: control.kubeconfig, as }, new RecordedTerminal());
     clients.push(api);
-    return { api, signal, clock: systemClock, say: () => undefined, timeout: patience };
+    return {
+      api,
+      asker: new PodAsker(api),
+      signal,
+      clock: systemClock,
+      say: () => undefined,
+      timeout: patience,
+    };
   }
 
   function check(user: string): Promise<void> {
     const steps = ["upgrade", "restart"].map(
-      (action) => ({ action, pod: { metadata: { namespace } } }) as Step,
+      (action) => ({ action, pod: { metadata: { namespace } }, candidate: { owner: {} } }) as Step,
     );
     const reach = { leaseNamespace: namespace, asked: [namespace], force: false, disableEviction: false };
     return checkRights(steps, reach, contextOf(user));

@@ -4,7 +4,7 @@ import { agentOf } from "../../../cli/cluster/podContainers.ts";
 import type { RolloutReport } from "../../../cli/rollout/RolloutReport.ts";
 import { annotations } from "../../../lib/contract/names.ts";
 import { RecordedTerminal } from "../../lab/RecordedTerminal.ts";
-import { RolloutScene } from "./RolloutScene.ts";
+import { interruptedAt, RolloutScene } from "./RolloutScene.ts";
 
 async function upgradedTo(tag: string, options = {}): Promise<RolloutScene> {
   const scene = await RolloutScene.open("abc");
@@ -52,12 +52,7 @@ describe("an upgrade in place", () => {
 
   test("puts an unconfirmed image back at Ctrl-C, and a second run goes on", async () => {
     const scene = await upgradedTo("2.0.0");
-    const terminal = new RecordedTerminal();
-    const write = terminal.stdout.bind(terminal);
-    terminal.stdout = (text) => {
-      write(text);
-      if (text.includes("b-0: waiting")) terminal.interruption.abort();
-    };
+    const terminal = interruptedAt(/b-0: waiting/);
     assert.match(
       (await scene.run("--yes", undefined, terminal)).error,
       /b-0: interrupted; the old image is back/,
@@ -133,7 +128,8 @@ describe("the command", () => {
 
   for (const [line, message] of [
     ["--restart all", /write --restart=all/],
-    ["--restart=some", /write --restart, or --restart=all/],
+    ["--restart=some", /write --restart, --restart=outdated or --restart=all/],
+    ["--restart --skip nobody-0", /--skip nobody-0: there is no such validator pod/],
     ["--force", /--force needs --restart/],
     ["--timeout 10", /must be a duration such as 90s/],
     ["--namespace=", /--namespace is empty/],

@@ -188,6 +188,13 @@ function corePod(
 describe("a pod that looks like Core", () => {
   const about = (pod: ClusterPod) => said({ unlabeledPods: seen(pod) });
 
+  test("is restarted by rollout if its template has the label already", () => {
+    assert.match(
+      about(corePod("validators")),
+      /has the label already, run kubectl stellar-peers rollout --restart -n validators/,
+    );
+  });
+
   test("by its image or its port lacks the label, and the command patches its workload", () => {
     const expected =
       /^warning validator-not-labeled validators\/core-0: .* kubectl -n validators patch statefulset core --type merge -p '\{/;

@@ -177,7 +177,7 @@ export class ObjectService {
           `Precondition failed: ${name} in precondition: ${wanted}, ${name} in object meta: ${found}`,
         );
     }
-    this.#writer.delete(type, stored, options.gracePeriodSeconds);
+    this.#writer.delete(type, stored, options);
   }
 
   evict(

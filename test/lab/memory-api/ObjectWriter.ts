@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
+import type { DeleteOptions } from "../../../lib/kube/KubeApi.ts";
 import type { Clock } from "../../../lib/runtime/Clock.ts";
 import { type FieldManager, trackUpdate } from "./FieldOwners.ts";
 import { freeze, type JsonObject } from "./JsonObject.ts";
@@ -121,8 +122,13 @@ export class ObjectWriter {
    * Removes the object, or marks it for deletion if a kubelet or finalizers must finish first. A pod is always marked,
    * so that watches see two changes.
    */
-  delete(type: ResourceType, stored: StoredObject, gracePeriodSeconds: number | undefined): void {
-    this.#validate({ before: stored, after: undefined, dryRun: false });
+  delete(
+    type: ResourceType,
+    stored: StoredObject,
+    { dryRun = false, gracePeriodSeconds }: Omit<DeleteOptions, "signal">,
+  ): void {
+    this.#validate({ before: stored, after: undefined, dryRun });
+    if (dryRun) return;
     const isPod = type.kind === "Pod";
     const grace = isPod ? graceOf(stored, gracePeriodSeconds) : 0;
     const held = (stored.metadata.finalizers ?? []).length > 0;

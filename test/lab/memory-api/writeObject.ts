@@ -152,6 +152,7 @@ const success = { kind: "Status", apiVersion: "v1", metadata: {}, status: "Succe
 interface DeletionBody {
   readonly preconditions?: { readonly uid?: string; readonly resourceVersion?: string };
   readonly gracePeriodSeconds?: number;
+  readonly dryRun?: readonly string[];
 }
 
 async function deleteObject(api: MemoryApi, path: Named, request: ApiRequest): Promise<ApiAnswer> {
@@ -161,6 +162,7 @@ async function deleteObject(api: MemoryApi, path: Named, request: ApiRequest): P
   const reference = referenceTo(path);
   await api.delete(reference, {
     signal: request.signal,
+    dryRun: sent.dryRun?.includes("All") ?? false,
     ...sent.preconditions,
     ...(gracePeriodSeconds !== undefined && { gracePeriodSeconds }),
   });

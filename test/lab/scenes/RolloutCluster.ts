@@ -1,3 +1,4 @@
+import { createHash } from "node:crypto";
 import { agentOf, type ContainerStatus, statusOf } from "../../../cli/cluster/podContainers.ts";
 import { injectManifests } from "../../../cli/inject/injectManifests.ts";
 import type { PodPort } from "../../../cli/cluster/ClusterClient.ts";
@@ -8,6 +9,7 @@ import { ApiError } from "../../../lib/kube/ApiError.ts";
 import type { DeleteOptions, ObjectReference, Patch, WriteOptions } from "../../../lib/kube/KubeApi.ts";
 import type { ClusterPod, KubeObject } from "../../../lib/kube/KubeObject.ts";
 import type { Clock } from "../../../lib/runtime/Clock.ts";
+import { isReady, isTerminating } from "../../../webhook/provision/survey/podHealth.ts";
 import { MemoryApi } from "../memory-api/MemoryApi.ts";
 import { installation } from "../fixtures/installation.ts";
 
@@ -20,6 +22,23 @@ export interface Containers {
   ask(pod: string, path: string): Promise<string | undefined>;
 }
 
+/** A mutating or validating admission policy for pods. It throws to refuse. */
+export type PodPolicy = (pod: ClusterPod, operation: "CREATE" | "UPDATE") => ClusterPod;
+
+interface WorkloadOptions {
+  readonly annotations?: Readonly<Record<string, string>>;
+  /** Its containers were started already. */
+  readonly isRunning?: boolean;
+  readonly replicas?: number;
+  /** In place of the label of a validator. */
+  readonly labels?: Readonly<Record<string, string>>;
+}
+
+type StatefulSet = KubeObject & {
+  readonly spec: { readonly template: ClusterPod };
+  readonly status?: { readonly updateRevision?: string };
+};
+
 export const namespace = "stellar";
 
 const call = { signal: new AbortController().signal };
@@ -31,6 +50,14 @@ function podReference(name: string): ObjectReference {
   return { apiVersion: "v1", kind: "Pod", namespace, name };
 }
 
+function setReference(name: string): ObjectReference {
+  return { apiVersion: "apps/v1", kind: "StatefulSet", namespace, name };
+}
+
+function coreImage({ spec }: ClusterPod): string {
+  return spec?.containers[0]?.image ?? "";
+}
+
 function failure(status: number, message: string): ApiError {
   return new ApiError({ status, reason: "Failure", message });
 }
@@ -38,7 +65,7 @@ function failure(status: number, message: string): ApiError {
 /**
  * An in-memory cluster with a release of the chart, and stand-ins for the webhook, the StatefulSet controller and the
  * kubelet. The tag of an agent's image sets its fate: `absent` can't be pulled, `crashes` exits, and `blind` runs but
- * does not reach Core.
+ * does not reach Core. A Core with the tag `crashes` exits, too.
  */
 export class RolloutCluster extends MemoryApi implements RolloutApi {
   /** What happened to pods, such as `evict a-0`. */
@@ -49,6 +76,13 @@ export class RolloutCluster extends MemoryApi implements RolloutApi {
   injects = true;
   /** A variable that the webhook does not write, like one of an earlier release. */
   omits: string | undefined;
+  policy: PodPolicy = (pod) => pod;
+  /** Milliseconds until a removed pod is gone, a new one is created, its Core listens, and its probe then passes. */
+  readonly delays = { stop: 0, create: startAfter, listen: 0, ready: 0 };
+  /** The ways to a pod that a firewall or a gateway blocks. */
+  readonly blocked = new Set<"proxy" | "port-forward">();
+  /** Pods whose readiness probe does not pass yet. */
+  readonly #unready = new Set<string>();
   readonly #clock: Clock;
   readonly #containers: Containers;
   #release = installation();
@@ -87,14 +121,51 @@ export class RolloutCluster extends MemoryApi implements RolloutApi {
     return this.create(object, call);
   }
 
-  /** Adds a StatefulSet of one pod, NAME-0. `isRunning`: its containers were started already. */
-  async addValidator(name: string, { annotations = {}, isRunning = false } = {}): Promise<void> {
-    const metadata = { labels: { app: name, [labels.nodeType]: "Validator" }, annotations };
+  /** Adds a StatefulSet with the strategy OnDelete, and its pods NAME-0 and so on. */
+  async addValidator(name: string, options: WorkloadOptions = {}): Promise<void> {
+    const {
+      annotations = {},
+      isRunning = false,
+      labels: own = { [labels.nodeType]: "Validator" },
+      replicas = 1,
+    } = options;
+    const metadata = { labels: { app: name, ...own }, annotations };
     const template = { metadata, spec: { containers: [{ name: "core", image: "stellar-core:27" }] } };
-    const spec = { replicas: 1, selector: { matchLabels: { app: name } }, template };
+    const strategy = { podManagementPolicy: "Parallel", updateStrategy: { type: "OnDelete" } };
+    const spec = { replicas, selector: { matchLabels: { app: name } }, template, ...strategy };
     await this.add({ apiVersion: "apps/v1", kind: "StatefulSet", metadata: { namespace, name }, spec });
-    const pod = await this.#createPod(`${name}-0`);
-    if (pod) await this.#run(pod, isRunning);
+    await this.changeTemplate(name, {});
+    for (let ordinal = 0; ordinal < replicas; ordinal += 1) {
+      const pod = await this.#createPod(`${name}-${ordinal}`);
+      if (pod) await this.#run(pod, isRunning);
+    }
+  }
+
+  /** Merges a change into a StatefulSet's template, and reports the new revision as its controller does. */
+  async changeTemplate(name: string, template: object): Promise<void> {
+    const patch = { type: "merge", body: { spec: { template } } } as const;
+    const { metadata, spec } = await this.patch<StatefulSet>(setReference(name), patch, call);
+    const updateRevision = createHash("sha256")
+      .update(JSON.stringify(spec.template))
+      .digest("hex")
+      .slice(0, 10);
+    await this.setStatus(
+      setReference(name),
+      { observedGeneration: metadata.generation, updateRevision },
+      call,
+    );
+  }
+
+  /** Adds a PodDisruptionBudget for all pods, whose status follows their readiness. */
+  async addBudget(minAvailable: number): Promise<void> {
+    const spec = { minAvailable, selector: {} };
+    await this.add({
+      apiVersion: "policy/v1",
+      kind: "PodDisruptionBudget",
+      metadata: { namespace, name: "budget" },
+      spec,
+    });
+    await this.#updateBudget();
   }
 
   pod(name: string): ClusterPod {
@@ -107,6 +178,23 @@ export class RolloutCluster extends MemoryApi implements RolloutApi {
     await this.#report(name, "core", { state: { waiting: { reason: "CrashLoopBackOff" } } });
   }
 
+  override async create<T extends KubeObject>(object: T, options: WriteOptions): Promise<T> {
+    if (object.kind !== "Pod" || object.metadata.namespace !== namespace)
+      return super.create(object, options);
+    this.#authorize("create pods", options);
+    const context = {
+      settings: deployedSettings(this.#release),
+      serverMinor: 37,
+      namespace,
+      source: "a pod",
+    };
+    const bare = JSON.stringify(object);
+    const pod = JSON.parse(this.injects ? injectManifests(bare, context).text : bare) as ClusterPod;
+    const agent = agentOf(pod);
+    if (agent?.env) Object.assign(agent, { env: agent.env.filter((entry) => entry.name !== this.omits) });
+    return super.create(this.policy(pod, "CREATE") as KubeObject as T, options);
+  }
+
   override async evict(pod: Parameters<MemoryApi["evict"]>[0], options: WriteOptions): Promise<void> {
     await super.evict(pod, options);
     if (!options.dryRun) await this.#replace("evict", pod.name);
@@ -114,7 +202,8 @@ export class RolloutCluster extends MemoryApi implements RolloutApi {
 
   override async delete(reference: ObjectReference, options: DeleteOptions): Promise<void> {
     await super.delete(reference, options);
-    if (reference.kind === "Pod") await this.#replace("delete", reference.name);
+    if (reference.kind === "Pod" && reference.namespace === namespace && !options.dryRun)
+      await this.#replace("delete", reference.name);
   }
 
   override async patch<T extends KubeObject>(
@@ -122,22 +211,42 @@ export class RolloutCluster extends MemoryApi implements RolloutApi {
     patch: Patch,
     options: WriteOptions,
   ): Promise<T> {
-    const before = reference.kind === "Pod" ? agentOf(this.pod(reference.name))?.image : undefined;
-    const patched = await super.patch<T>(reference, patch, options);
-    const image = before && agentOf(this.pod(reference.name))?.image;
-    if (image === before) return patched;
-    this.history.push(`image ${reference.name} ${image?.split(":")[1]}`);
-    this.#later(() => this.#startAgent(reference.name));
-    return patched;
+    if (reference.kind !== "Pod") return super.patch(reference, patch, options);
+    const { name } = reference;
+    const before = this.pod(name);
+    const asked = await super.patch<ClusterPod>(reference, patch, { ...options, dryRun: true });
+    const after = await super.update(this.policy(asked, "UPDATE"), options);
+    const image = agentOf(after)?.image;
+    if (!options.dryRun && image !== agentOf(before)?.image) {
+      this.history.push(`image ${name} ${image?.split(":").at(-1)}`);
+      this.#later(startAfter, () => this.#startAgent(name));
+    }
+    if (!options.dryRun && coreImage(after) !== coreImage(before)) await this.restartCore(name);
+    return after as KubeObject as T;
+  }
+
+  /** The kubelet replaces Core's container, and keeps the pod. */
+  async restartCore(name: string): Promise<void> {
+    this.history.push(`core ${name}`);
+    await this.#containers.stop(name);
+    this.#later(startAfter, () => this.#startCore(this.pod(name), false));
   }
 
   async forwardPod({ name, port }: PodPort, path: string): Promise<unknown> {
+    if (this.blocked.has("port-forward")) throw failure(503, "no tunnel to the node");
+    if (port === 11_627) return this.#askAgent(name);
     const body = port === 11_626 ? await this.#containers.ask(name, path) : undefined;
     if (body === undefined) throw failure(0, "connection refused");
     return JSON.parse(body) as unknown;
   }
 
   async proxyPod({ name }: PodPort): Promise<unknown> {
+    if (this.blocked.has("proxy")) throw failure(503, "i/o timeout");
+    return this.#askAgent(name);
+  }
+
+  #askAgent(name: string): unknown {
+    if (!this.find(podReference(name))) throw failure(404, "the pod is gone");
     const { image = "", state } = statusOf(this.pod(name), names.container) ?? {};
     if (!state?.running) throw failure(503, "connection refused");
     const core = image.endsWith(":blind")
@@ -166,48 +275,102 @@ export class RolloutCluster extends MemoryApi implements RolloutApi {
     // There is no connection.
   }
 
-  #later(work: () => Promise<unknown>): void {
-    void this.#clock.sleep(startAfter, call.signal).then(work);
+  /** The stand-ins for controllers call with `call`, and have every right. */
+  #authorize(right: string, { signal }: WriteOptions): void {
+    if (signal !== call.signal && this.denied.has(right)) throw failure(403, `you may not ${right}`);
+  }
+
+  #later(milliseconds: number, work: () => Promise<unknown>): void {
+    void this.#clock.sleep(milliseconds, call.signal).then(work);
+  }
+
+  /** Runs the work after a delay, or at once if there is none, unless the pod was removed by then. */
+  async #whileAlive({ metadata }: ClusterPod, delay: number, work: () => Promise<void>): Promise<void> {
+    const guarded = async (): Promise<void> => {
+      const now = this.find(podReference(metadata.name ?? ""))?.metadata;
+      if (now?.uid === metadata.uid && now?.deletionTimestamp === undefined) await work();
+    };
+    if (delay === 0) await guarded();
+    else this.#later(delay, guarded);
   }
 
   async #replace(how: string, name: string): Promise<void> {
     this.history.push(`${how} ${name}`);
     await this.#containers.stop(name);
-    this.#later(async () => {
+    await this.#updateBudget();
+    const create = async (): Promise<void> => {
       const pod = await this.#createPod(name);
-      if (pod) this.#later(() => this.#run(pod, false));
-    });
+      if (pod) await this.#whileAlive(pod, startAfter, () => this.#run(pod, false));
+    };
+    const finish = async (): Promise<void> => {
+      await super.delete(podReference(name), { ...call, gracePeriodSeconds: 0 });
+      this.#later(this.delays.create, create);
+    };
+    if (this.delays.stop === 0) await finish();
+    else this.#later(this.delays.stop, finish);
   }
 
+  /** Like the controller, it reports a refusal in an Event. Unlike it, it does not try again. */
   async #createPod(name: string): Promise<ClusterPod | undefined> {
-    const owner = { apiVersion: "apps/v1", kind: "StatefulSet", name: name.replace(/-0$/, "") };
-    const set = this.find({ ...owner, namespace }) as
-      | (KubeObject & { spec: { template: ClusterPod } })
-      | undefined;
+    const { namespace: _namespace, ...owner } = setReference(name.replace(/-\d+$/, ""));
+    const set = this.find({ ...owner, namespace }) as StatefulSet | undefined;
     if (!set) return undefined;
     const { metadata, spec } = set.spec.template;
-    const ownerReferences = [{ ...owner, uid: set.metadata.uid, controller: true }];
-    const bare = JSON.stringify({
-      apiVersion: "v1",
-      kind: "Pod",
-      metadata: { ...metadata, namespace, name, ownerReferences },
-      spec,
-    });
-    const context = { settings: deployedSettings(this.#release), serverMinor: 37, namespace, source: name };
-    const pod = JSON.parse(this.injects ? injectManifests(bare, context).text : bare) as ClusterPod;
-    const agent = agentOf(pod);
-    if (agent?.env) Object.assign(agent, { env: agent.env.filter((entry) => entry.name !== this.omits) });
-    return this.add(pod);
+    const involvedObject = { ...owner, uid: set.metadata.uid ?? "" };
+    const own = { ...metadata.labels, "controller-revision-hash": set.status?.updateRevision ?? "" };
+    const ownerReferences = [{ ...involvedObject, controller: true }];
+    try {
+      return await this.add({
+        apiVersion: "v1",
+        kind: "Pod",
+        metadata: { ...metadata, labels: own, namespace, name, ownerReferences },
+        spec: { containers: [], ...spec, nodeName: "node" },
+      });
+    } catch (error) {
+      if (!(error instanceof ApiError)) throw error;
+      const event = { involvedObject, type: "Warning", reason: "FailedCreate", message: error.message };
+      await this.add({
+        apiVersion: "v1",
+        kind: "Event",
+        metadata: { namespace, generateName: `${name}-` },
+        ...event,
+      });
+      return undefined;
+    }
   }
 
   async #run(pod: ClusterPod, isRunning: boolean): Promise<void> {
+    await this.#startCore(pod, isRunning);
+    if (agentOf(pod)) await this.#startAgent(pod.metadata.name ?? "");
+  }
+
+  async #startCore(pod: ClusterPod, isRunning: boolean): Promise<void> {
     const { name = "" } = pod.metadata;
-    const hasAgent = agentOf(pod) !== undefined;
-    const runs = isRunning || (await this.#containers.start(name, hasAgent));
-    await this.#report(name, "core", {
-      state: runs ? { running: {} } : { waiting: { reason: "CrashLoopBackOff" } },
+    const { listen, ready } = this.delays;
+    if (ready > 0) this.#unready.add(name);
+    const containerID = `containerd://${(this.#started += 1)}`;
+    await this.#report(name, "core", { containerID, state: { running: {} } });
+    await this.#whileAlive(pod, listen, async () => {
+      const isSound = !coreImage(pod).endsWith(":crashes");
+      if (!isRunning && !(isSound && (await this.#containers.start(name, agentOf(pod) !== undefined))))
+        await this.#report(name, "core", { state: { waiting: { reason: "CrashLoopBackOff" } } });
     });
-    if (hasAgent) await this.#startAgent(name);
+    await this.#whileAlive(pod, listen + ready, async () => {
+      if (this.#unready.delete(name)) await this.#report(name, "core", {});
+    });
+  }
+
+  async #updateBudget(): Promise<void> {
+    const reference = { apiVersion: "policy/v1", kind: "PodDisruptionBudget", namespace, name: "budget" };
+    const budget = this.find(reference) as { readonly spec: { readonly minAvailable: number } } | undefined;
+    if (!budget) return;
+    const { items } = await this.list<ClusterPod>({ apiVersion: "v1", kind: "Pod", namespace }, call);
+    const healthy = items.filter((pod) => isReady(pod) && !isTerminating(pod)).length;
+    await this.setStatus(
+      reference,
+      { disruptionsAllowed: Math.max(0, healthy - budget.spec.minAvailable) },
+      call,
+    );
   }
 
   async #startAgent(name: string): Promise<void> {
@@ -233,8 +396,9 @@ export class RolloutCluster extends MemoryApi implements RolloutApi {
     const pod = this.pod(name);
     const others = (pod.status?.containerStatuses ?? []).filter((one) => one.name !== container);
     const containerStatuses = [...others, { ...statusOf(pod, container), name: container, ...change }];
-    const isReady = containerStatuses.every(({ state }) => state?.running);
-    const conditions = [{ type: "Ready", status: isReady ? "True" : "False" }];
+    const serves = !this.#unready.has(name) && containerStatuses.every(({ state }) => state?.running);
+    const conditions = [{ type: "Ready", status: serves ? "True" : "False" }];
     await this.setStatus(podReference(name), { phase: "Running", conditions, containerStatuses }, call);
+    await this.#updateBudget();
   }
 }

@@ -1,0 +1,70 @@
+/** How a pod between its removal and its return looks to a run that did not remove it. */
+import type { ClusterPod } from "../../lib/kube/KubeObject.ts";
+import { isValidator } from "../../webhook/inject/Pod.ts";
+import { isReady } from "../../webhook/provision/survey/podHealth.ts";
+import { statusOf } from "../cluster/podContainers.ts";
+import type { Survey, Validator } from "./CoreSurvey.ts";
+import { describeState, isStalled, isUp, neighborsOf, stalledAfterSeconds } from "./decideRestart.ts";
+import { ownContainers } from "./describeRestart.ts";
+
+/** Milliseconds that a new Core may take to prepare its database before it listens. */
+export const startGrace = 600_000;
+
+/** True if Core closes ledgers, or is not meant to. */
+export function isCoreWell(validator: Validator): boolean {
+  return isUp(validator) || validator.core.state === "standalone";
+}
+
+/** True while a pod is new, or its containers have just started for the first time, as after a long pull. */
+export function isStarting(pod: ClusterPod, now: number): boolean {
+  const starts = ownContainers(pod)
+    .map(({ name }) => statusOf(pod, name))
+    .map((status) => (status?.restartCount ? undefined : status?.state?.running?.startedAt));
+  return [pod.metadata.creationTimestamp, ...starts].some(
+    (time) => now - Date.parse(time ?? "") < startGrace,
+  );
+}
+
+/** True if the kubelet has failed to start or to keep one of the pod's own containers. */
+export function isFailing({ core, pod }: Validator): boolean {
+  const statuses = [...(pod.status?.initContainerStatuses ?? []), ...(pod.status?.containerStatuses ?? [])];
+  return (
+    core.state === "down" &&
+    statuses.some(({ state }) => /BackOff|Err|Invalid/.test(state?.waiting?.reason ?? ""))
+  );
+}
+
+/** True for a pod that does not serve, but can be expected to without help. */
+export function isOnItsWay(validator: Validator, { now, validators }: Survey): boolean {
+  const { core, pod } = validator;
+  if (core.state === "terminating" || core.state === "booting") return true;
+  if (core.state === "answers" && core.report.state === "Catching up") return true;
+  const isInitializing = pod.status?.initContainerStatuses?.some(({ state }) => state?.running) ?? false;
+  if (pod.status?.phase === "Pending" && isInitializing) return true;
+  if (!isStarting(pod, now)) return false;
+  if (!isReady(pod)) return true;
+  if (core.state !== "unknown") return !isCoreWell(validator);
+  // Where no Core can be asked, readiness is all that is known.
+  return isValidator(pod) && validators.some((one) => one.core.state === "answers");
+}
+
+/** True for a Core that has waited for a minute in a network that stands still: only further restarts can help it. */
+export function isStranded(validator: Validator, survey: Survey): boolean {
+  const { core } = validator;
+  if (core.state !== "answers" || isUp(validator)) return false;
+  const network = [validator, ...neighborsOf(validator, survey)];
+  const isNew = survey.now - Date.parse(core.report.startedOn) < stalledAfterSeconds * 1_000;
+  return !isNew && !network.some(isUp) && isStalled(network);
+}
+
+/** Why a pod does not serve. */
+export function describeAbsence(validator: Validator): string {
+  return isCoreWell(validator) ? "the pod is not ready" : describeState(validator);
+}
+
+/** True for a pod that is known not to serve. A Core that only waits for its stopped network is not at fault. */
+export function isDown(validator: Validator, { validators }: Survey): boolean {
+  const { core, pod } = validator;
+  if (!isReady(pod) || ["down", "terminating", "booting"].includes(core.state)) return true;
+  return core.state === "answers" && !isUp(validator) && validators.some(isUp);
+}
