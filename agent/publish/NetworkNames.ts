@@ -6,7 +6,8 @@ import {
 } from "../../lib/contract/networks.ts";
 import { parsePeerDocument } from "../../lib/contract/parsePeerDocument.ts";
 import type { Peer } from "../../lib/contract/Peer.ts";
-import type { NetworkAnswer, NetworkProbes } from "../core/NetworkProbes.ts";
+import type { PeerProbes } from "../core/PeerProbes.ts";
+import type { Answer, Question } from "../core/Question.ts";
 import type { PeerView } from "../PeerView.ts";
 import type { StoredDocument } from "./readStoredDocument.ts";
 
@@ -33,9 +34,9 @@ function storedNames({ data, foreign }: Stored): ReadonlyMap<string, string> {
  * name. One that refused every passphrase loses its name only if that was among the `tried`: a former leader may have
  * known another passphrase.
  */
-function decideName(before: string, answer: NetworkAnswer | undefined, tried: readonly string[]): string {
-  if (answer?.is === "on") return networkOf(answer.passphrase);
-  return answer?.is === "elsewhere" && tried.includes(before) ? unknownNetwork : before;
+function decideName(before: string, answer: Answer, tried: readonly string[]): string {
+  if (answer.passphrase !== undefined) return networkOf(answer.passphrase);
+  return answer.isElsewhere && tried.includes(before) ? unknownNetwork : before;
 }
 
 /**
@@ -44,10 +45,10 @@ function decideName(before: string, answer: NetworkAnswer | undefined, tried: re
  * A private network therefore stays unnamed until one of its validators leads. Passphrases are never published.
  */
 export class NetworkNames {
-  readonly #probes: Pick<NetworkProbes, "get" | "want">;
+  readonly #probes: Pick<PeerProbes, "get" | "want">;
   #names: ReadonlyMap<string, string> = new Map();
 
-  constructor(probes: Pick<NetworkProbes, "get" | "want">) {
+  constructor(probes: Pick<PeerProbes, "get" | "want">) {
     this.#probes = probes;
   }
 
@@ -63,19 +64,20 @@ export class NetworkNames {
     // The stored list may gain a name at any time, because a write of an earlier term can arrive late.
     const isAnyUnnamed = [...unknown.values()].some((key) => !this.#names.has(key));
     const before = isAnyUnnamed ? new Map([...storedNames(stored), ...this.#names]) : this.#names;
-    // An answer is valid only for the passphrases that were tried.
-    const questionOf = (key: string): string => `${key} ${tried[0]}`;
-    this.#probes.want(
-      new Map(
-        [...unknown].map(([{ peerString }, key]) => [
-          questionOf(key),
-          { address: podAddresses?.get(peerString) ?? peerString, passphrases },
-        ]),
-      ),
-    );
+    const questions = [...unknown].map(([{ peerString }, validator]): Question => ({
+      address: podAddresses?.get(peerString) ?? peerString,
+      passphrases,
+      validator,
+    }));
+    this.#probes.want("networks", questions);
     const names = new Map<string, string>();
-    for (const key of unknown.values()) {
-      const name = decideName(before.get(key) ?? unknownNetwork, this.#probes.get(questionOf(key)), tried);
+    for (const question of questions) {
+      const key = question.validator ?? "";
+      const name = decideName(
+        before.get(key) ?? unknownNetwork,
+        this.#probes.get("networks", question),
+        tried,
+      );
       if (name !== unknownNetwork) names.set(key, name);
     }
     this.#names = names;

@@ -5,7 +5,7 @@ import { StepDownError } from "../../lib/kube/election/StepDownError.ts";
 import { backoffDelay } from "../../lib/runtime/backoffDelay.ts";
 import type { Notifier } from "../../lib/runtime/Notifier.ts";
 import { runTasks } from "../../lib/runtime/runTasks.ts";
-import { NetworkProbes } from "../core/NetworkProbes.ts";
+import { PeerProbes } from "../core/PeerProbes.ts";
 import { freshFor } from "../PeerView.ts";
 import type { ConfigMapClient } from "./ConfigMapClient.ts";
 import { NetworkNames } from "./NetworkNames.ts";
@@ -64,7 +64,7 @@ function isPermanent({ status, transient }: ApiError): boolean {
 export class PublishingTerm {
   readonly #options: PublishingTermOptions;
   readonly #list: StoredList;
-  readonly #probes: NetworkProbes;
+  readonly #probes: PeerProbes;
   readonly #names: NetworkNames;
   #lastHash: string | undefined;
   #restoredAt = -Infinity;
@@ -78,7 +78,7 @@ export class PublishingTerm {
   constructor(options: PublishingTermOptions) {
     const { api, clock, configMap, random } = options.publisher;
     this.#options = options;
-    this.#probes = new NetworkProbes({ ...options.publisher, onChange: () => options.changed.notify() });
+    this.#probes = new PeerProbes({ ...options.publisher, onChange: () => options.changed.notify() });
     this.#names = new NetworkNames(this.#probes);
     this.#list = new StoredList({
       api,

@@ -1,9 +1,8 @@
 import type { Clock } from "../../../lib/runtime/Clock.ts";
 import type { Random } from "../../../lib/runtime/Random.ts";
-import { runTasks } from "../../../lib/runtime/runTasks.ts";
 import type { AgentSettings } from "../../agentSettings.ts";
-import { NetworkProbes } from "../../core/NetworkProbes.ts";
 import type { PeerProbe } from "../../core/PeerProbe.ts";
+import { PeerProbes } from "../../core/PeerProbes.ts";
 import { type Exclusions, isSameExclusions, type Peering } from "../choose/assessPeering.ts";
 import type { CoreObservation } from "../observe/observeCore.ts";
 import type { PeerTarget } from "./PeerTarget.ts";
@@ -38,27 +37,24 @@ const noAddresses: ReadonlyMap<string, string> = new Map();
  */
 export class PeerIdentifier {
   readonly #onChange: () => void;
-  readonly #probes: NetworkProbes;
+  readonly #probes: PeerProbes;
   readonly #targets: PeerTargets;
   readonly #uncertain: UncertainPeers;
   readonly #stale: StaleConnections;
+  #nodeId: string | undefined;
 
   constructor(options: PeerIdentifierOptions) {
     this.#onChange = options.onChange;
-    this.#probes = new NetworkProbes(options);
-    this.#targets = new PeerTargets(options);
-    this.#uncertain = new UncertainPeers(this.#probes);
-    this.#stale = new StaleConnections(options);
+    const probes = new PeerProbes(options);
+    this.#probes = probes;
+    this.#targets = new PeerTargets({ ...options, probes });
+    this.#uncertain = new UncertainPeers(probes);
+    this.#stale = new StaleConnections({ ...options, probes });
   }
 
   /** Runs the lookups until the signal aborts. */
   run(signal: AbortSignal): Promise<void> {
-    const tasks = {
-      targets: (inner: AbortSignal) => this.#targets.run(inner),
-      stale: (inner: AbortSignal) => this.#stale.run(inner),
-      networks: (inner: AbortSignal) => this.#probes.run(inner),
-    };
-    return runTasks(tasks, signal);
+    return this.#probes.run(signal);
   }
 
   /**
@@ -69,18 +65,19 @@ export class PeerIdentifier {
     const { basis, chosen, entriesAt, obstacle, others, uncertain } = peering;
     const passphrase = basis?.passphrase ?? "";
     const podAddresses = chosen?.podAddresses ?? noAddresses;
-    const listing = { listed: chosen?.peers ?? others, others, entriesAt, podAddresses };
-    const stale = obstacle
-      ? this.#stale.pause(listing)
-      : this.#stale.find(core.connections, listing, passphrase);
+    const listing = { listed: chosen?.peers ?? others, others, entriesAt, podAddresses, passphrase };
+    if (obstacle) this.#stale.pause(listing);
+    else this.#stale.update(core.connections, listing);
+    const stale = this.#stale.current;
     if (!core.peers?.ok) return { targets: [], stale, nodeId: this.nodeId };
 
     const connections = core.connections.filter(
       (each) => !stale.some(({ connection }) => connection === each),
     );
-    const query = { ...listing, connections, passphrase, unreached };
+    const query = { ...listing, connections, unreached };
     const planned = new Set(peering.planned.map(({ peerString }) => peerString));
-    const found = this.#targets.find({ ...query, planned });
+    const found = this.#targets.update({ ...query, planned });
+    this.#nodeId = this.#targets.nodeId(passphrase);
     const targets = this.#uncertain.admit({ ...query, uncertain, targets: found });
     this.#stale.remember(targets, listing);
     // An excluded address may have a new owner, which changes the plan.
@@ -90,7 +87,7 @@ export class PeerIdentifier {
 
   /** Core's own node id. The agent asks for it only while a planned peer is unreached. */
   get nodeId(): string | undefined {
-    return this.#targets.nodeId;
+    return this.#nodeId;
   }
 
   /** The peers of an unknown network that the plan must leave out. */

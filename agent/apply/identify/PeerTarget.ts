@@ -1,6 +1,16 @@
 import type { AnyPeer } from "../../../lib/contract/Peer.ts";
 import type { CorePeer } from "../../core/CoreApi.ts";
 
+interface TargetAnswer {
+  readonly address: string;
+  /** The node id that it claims. */
+  readonly id: string;
+  /** In monotonic milliseconds. */
+  readonly since: number;
+  /** It was silent before. */
+  readonly hasRecovered: boolean;
+}
+
 /** A possible peer of Core, and its connection. */
 export interface PeerTarget {
   readonly peer: AnyPeer;
@@ -14,8 +24,8 @@ export interface PeerTarget {
   /** The second address is its pod's, to be dialed only if the advertised one fails. */
   readonly hasFallback?: boolean;
   readonly connection: CorePeer | undefined;
-  /** The first of its addresses at which a Core answers the agent, the node id that it claims, and since when. */
-  readonly answer?: { readonly address: string; readonly id: string; readonly since: number } | undefined;
+  /** Only once dials have failed: the first of its addresses at which a Core answers the agent. */
+  readonly answer?: TargetAnswer | undefined;
   /** The node id of the Core at its pod's own address, if known. An advertised address may lead to another pod. */
   readonly nodeId?: string | undefined;
   /** Its address leads to this agent's own Core. */

@@ -1,20 +1,15 @@
-import { addressFault } from "../../../lib/contract/ipv4.ts";
 import { type AnyPeer, isNamed, type NamedPeer, tenantOf } from "../../../lib/contract/Peer.ts";
 import type { Clock } from "../../../lib/runtime/Clock.ts";
-import type { Random } from "../../../lib/runtime/Random.ts";
 import type { AgentSettings } from "../../agentSettings.ts";
 import { type CorePeer, isOutbound } from "../../core/CoreApi.ts";
-import type { PeerProbe } from "../../core/PeerProbe.ts";
-import { Lookups } from "./Lookups.ts";
-import type { PeerTarget } from "./PeerTarget.ts";
+import type { PeerProbes } from "../../core/PeerProbes.ts";
+import type { Answer, Question } from "../../core/Question.ts";
+import { type PeerTarget, validatorKey } from "./PeerTarget.ts";
 
 interface PeerTargetsOptions {
-  readonly probe: PeerProbe;
+  readonly probes: PeerProbes;
   readonly clock: Clock;
-  readonly random: Random;
-  readonly settings: Pick<AgentSettings, "pod" | "coreUrl" | "corePeerPort" | "loopbackPeers">;
-  /** An address or a node id became known. */
-  readonly onChange: () => void;
+  readonly settings: Pick<AgentSettings, "pod" | "coreUrl" | "corePeerPort">;
 }
 
 interface TargetQuery {
@@ -33,15 +28,12 @@ interface TargetQuery {
   readonly unreached: ReadonlySet<string>;
 }
 
-/** Names are resolved every minute. In milliseconds. */
-const names = { refresh: 60_000, retry: { initial: 1_000, maximum: 60_000 } };
+function idQuestion(peer: AnyPeer, address: string, passphrase: string): Question {
+  return { address, passphrases: [passphrase], validator: validatorKey(peer) };
+}
 
-/** A Core keeps its node id unless it is replaced. In milliseconds. */
-const ids = { refresh: 600_000, retry: { initial: 5_000, maximum: 600_000 } };
-
-/** The key under which a peer's node id is looked up: an address with a new owner is looked up again. */
-function idKey({ name, namespace }: AnyPeer, address: string): string {
-  return `${namespace}/${name} ${address}`;
+function nameQuestion({ host }: NamedPeer): Question {
+  return { address: host, passphrases: [] };
 }
 
 /** Authenticated connections go before pending ones. */
@@ -68,6 +60,15 @@ function pick(keys: readonly string[], index: ReadonlyMap<string, CorePeer>): Co
   return pending;
 }
 
+function firstAnswer(addresses: readonly string[], answers: readonly Answer[]): PeerTarget["answer"] {
+  for (const [index, { hasRecovered = false, id, sinceMs }] of answers.entries()) {
+    const address = addresses[index];
+    if (address !== undefined && id !== undefined && sinceMs !== undefined)
+      return { address, id, since: sinceMs, hasRecovered };
+  }
+  return undefined;
+}
+
 /**
  * Finds Core's connection with each peer. A peer is usually connected under its address, but
  *
@@ -78,63 +79,53 @@ function pick(keys: readonly string[], index: ReadonlyMap<string, CorePeer>): Co
  */
 export class PeerTargets {
   readonly #options: PeerTargetsOptions;
-  readonly #names: Lookups<readonly string[]>;
-  readonly #ids: Lookups<string>;
+  readonly #probes: PeerProbes;
   /** Core's own peer address: as others see it, and as its agent reaches it. */
   readonly #own: { readonly address: string; readonly peerPort: string };
-  #passphrase = "";
 
   constructor(options: PeerTargetsOptions) {
-    const { probe, settings } = options;
+    const { probes, settings } = options;
     this.#options = options;
+    this.#probes = probes;
     this.#own = {
       address: `${settings.pod.ip}:${settings.corePeerPort}`,
       peerPort: `${new URL(settings.coreUrl).hostname}:${settings.corePeerPort}`,
     };
-    this.#names = new Lookups({
-      ...options,
-      ...names,
-      lookUp: (host, signal) => this.#resolve(host, signal),
-    });
-    this.#ids = new Lookups({
-      ...options,
-      ...ids,
-      lookUp: (key, signal) => probe.identify(key.slice(key.lastIndexOf(" ") + 1), this.#passphrase, signal),
-    });
-  }
-
-  /** Runs until the signal aborts, then rejects with its reason. */
-  async run(signal: AbortSignal): Promise<void> {
-    await Promise.all([this.#names.run(signal), this.#ids.run(signal)]);
   }
 
   /** Core's own node id. The agent asks for it only while a planned peer is unreached. */
-  get nodeId(): string | undefined {
-    return this.#ids.get(this.#own.peerPort).value;
+  nodeId(passphrase: string): string | undefined {
+    return this.#probes.get("own", this.#ownQuestion(passphrase)).id;
+  }
+
+  /** Matches peers with connections, and starts the lookups that this leaves open. */
+  update(query: TargetQuery): readonly PeerTarget[] {
+    if (this.#probes.isAsking("unreached")) this.#expireFailures(query);
+    const byAddress = indexBy(query.connections, ({ address }) => address);
+    const targets = this.#match(query, byAddress);
+    this.#requestLookups(targets, byAddress, query);
+    return targets;
   }
 
   /** The targets of peers that are planned or may be connected. In a large network, these are few. */
-  find(query: TargetQuery): readonly PeerTarget[] {
+  #match(query: TargetQuery, byAddress: ReadonlyMap<string, CorePeer>): readonly PeerTarget[] {
     const { connections, others, passphrase, planned, podAddresses } = query;
-    this.#passphrase = passphrase;
-    if (!this.#ids.isEmpty) this.#expireFailures(query);
-    const byAddress = indexBy(connections, ({ address }) => address);
+    const ownId = this.nodeId(passphrase);
     const byId = indexBy(connections, ({ id }) => id);
     const isInvolved = (peer: AnyPeer): boolean =>
       planned.has(peer.peerString) ||
       byAddress.has(peer.peerString) ||
       podAddresses.has(peer.peerString) ||
       isNamed(peer);
-    const targets = others.filter(isInvolved).map((peer): PeerTarget => {
+    return others.filter(isInvolved).map((peer): PeerTarget => {
       const addresses = this.#addressesOf(peer, podAddresses);
       // Usually every peer is found by its address, and no node id is looked up.
-      const answers = this.#ids.isEmpty
-        ? []
-        : addresses.map((address) => this.#ids.get(idKey(peer, address)));
-      const ids = answers.map(({ value }) => value).filter((id) => id !== undefined);
+      const questions = this.#probes.isAsking("unreached")
+        ? addresses.map((address) => idQuestion(peer, address, passphrase))
+        : [];
+      const answers = questions.map((question) => this.#probes.get("unreached", question));
+      const ids = answers.map(({ id }) => id).filter((id) => id !== undefined);
       const problem = this.#nameProblem(peer) ?? answers.find(({ failure }) => failure)?.failure;
-      const answering = answers.findIndex(({ failure, value }) => value !== undefined && !failure);
-      const [address, id] = [addresses[answering], answers[answering]?.value];
       const direct = podAddresses.get(peer.peerString) ?? (peer.external === true ? "" : peer.peerString);
       const [atAddress, withId] = [pick(addresses, byAddress), pick(ids, byId)];
       return {
@@ -143,22 +134,17 @@ export class PeerTargets {
         planned: planned.has(peer.peerString),
         addresses,
         hasFallback: addresses.length === 2 && addresses[1] === podAddresses.get(peer.peerString),
-        answer:
-          address === undefined || id === undefined
-            ? undefined
-            : { address, id, since: this.#ids.since(idKey(peer, address)) },
+        answer: firstAnswer(addresses, answers),
         // A pod that Core reaches through a Service may still call from its own address.
         connection: atAddress?.authenticated === true ? atAddress : (withId ?? atAddress),
-        nodeId: byAddress.get(direct)?.id || answers[addresses.indexOf(direct)]?.value,
-        isSelf: this.#isSelf(peer, addresses, ids),
+        nodeId: byAddress.get(direct)?.id || answers[addresses.indexOf(direct)]?.id,
+        isSelf: (ownId !== undefined && ids.includes(ownId)) || this.#resolvesToSelf(peer, addresses),
         answers: ids.length > 0 && problem === undefined,
         problem,
         isRechecked:
-          problem !== undefined && addresses.some((each) => this.#ids.isExpired(idKey(peer, each))),
+          problem !== undefined && questions.some((each) => this.#probes.isExpired("unreached", each)),
       };
     });
-    this.#requestLookups(targets, byAddress, query.unreached);
-    return targets;
   }
 
   /** A new connection at an unlisted address may lead, through a Service, to a peer that did not answer before. */
@@ -166,38 +152,44 @@ export class PeerTargets {
     const now = this.#options.clock.monotonic();
     for (const connection of connections)
       if (isOutbound(connection) && !entriesAt.has(connection.address))
-        this.#ids.expireFailures(now - 1_000 * (connection.ageSeconds ?? Infinity));
+        this.#probes.expireFailures("unreached", now - 1_000 * (connection.ageSeconds ?? Infinity));
   }
 
   /** Looks up what the plan needs, and no more: others can put any number of names into the list. */
   #requestLookups(
     targets: readonly PeerTarget[],
     byAddress: ReadonlyMap<string, CorePeer>,
-    unreached: ReadonlySet<string>,
+    { passphrase, unreached }: TargetQuery,
   ): void {
     const planned = targets.filter((target) => target.planned);
-    this.#names.want(
+    this.#probes.want(
+      "names",
       targets
         // The addresses of static peers are always needed, so that none is dropped.
         .filter((target) => target.planned || target.peer.nodeType === "External")
         .map(({ peer }) => peer)
         .filter(isNamed)
-        .map(({ host }) => host),
+        .map(nameQuestion),
     );
     // An answer outlasts a pending handshake, which may well end in a refusal.
     const isFound = (address: string): boolean => byAddress.get(address)?.authenticated === true;
     const unfound = planned.filter(({ addresses }) => !addresses.some(isFound));
     const asked = unfound.flatMap(({ addresses, hasFallback = false, peer }) =>
       addresses
+        .map((address) => idQuestion(peer, address, passphrase))
         // A fallback is not dialed before it answers.
         .filter(
-          (address) =>
-            (hasFallback ? addresses : [address]).some((each) => unreached.has(each)) ||
-            this.#ids.get(idKey(peer, address)).value !== undefined,
-        )
-        .map((address) => idKey(peer, address)),
+          (question) =>
+            (hasFallback ? addresses : [question.address]).some((each) => unreached.has(each)) ||
+            this.#probes.get("unreached", question).id !== undefined,
+        ),
     );
-    this.#ids.want(asked.length > 0 ? [...asked, this.#own.peerPort] : []);
+    this.#probes.want("unreached", asked);
+    this.#probes.want("own", asked.length > 0 ? [this.#ownQuestion(passphrase)] : []);
+  }
+
+  #ownQuestion(passphrase: string): Question {
+    return { address: this.#own.peerPort, passphrases: [passphrase] };
   }
 
   /**
@@ -213,25 +205,15 @@ export class PeerTargets {
     return all.filter((address) => address !== this.#own.address);
   }
 
-  #resolved({ host, port }: NamedPeer): readonly string[] {
-    return (this.#names.get(host).value ?? []).map((ip) => `${ip}:${port}`);
+  #resolved(peer: NamedPeer): readonly string[] {
+    return (this.#probes.get("names", nameQuestion(peer)).ips ?? []).map((ip) => `${ip}:${peer.port}`);
   }
 
-  #isSelf(peer: AnyPeer, addresses: readonly string[], ids: readonly string[]): boolean {
-    if (this.nodeId !== undefined && ids.includes(this.nodeId)) return true;
+  #resolvesToSelf(peer: AnyPeer, addresses: readonly string[]): boolean {
     return isNamed(peer) && addresses.length === 0 && this.#resolved(peer).length > 0;
   }
 
   #nameProblem(peer: AnyPeer): string | undefined {
-    return isNamed(peer) ? this.#names.get(peer.host).failure : undefined;
-  }
-
-  async #resolve(host: string, signal: AbortSignal): Promise<readonly string[]> {
-    const { probe, settings } = this.#options;
-    const found = await probe.resolve(host, signal);
-    const faults = found.map((ip) => addressFault(ip, settings.loopbackPeers));
-    const usable = found.filter((_ip, index) => faults[index] === undefined);
-    if (usable.length === 0) throw new Error(faults[0] ?? "it has no IPv4 address");
-    return usable;
+    return isNamed(peer) ? this.#probes.get("names", nameQuestion(peer)).failure : undefined;
   }
 }

@@ -1,11 +1,10 @@
 import { type AnyPeer, isNamed, tenantOf } from "../../../lib/contract/Peer.ts";
 import type { Clock } from "../../../lib/runtime/Clock.ts";
-import type { Random } from "../../../lib/runtime/Random.ts";
 import type { AgentSettings } from "../../agentSettings.ts";
 import type { CorePeer } from "../../core/CoreApi.ts";
-import type { PeerProbe } from "../../core/PeerProbe.ts";
+import type { PeerProbes } from "../../core/PeerProbes.ts";
+import type { Question } from "../../core/Question.ts";
 import { DepartedPods } from "./DepartedPods.ts";
-import { Lookups } from "./Lookups.ts";
 import { type PeerTarget, validatorKey } from "./PeerTarget.ts";
 
 /** A connection of Core with a pod that its validator has left. */
@@ -56,11 +55,10 @@ interface Origin {
 }
 
 interface StaleOptions {
-  readonly probe: PeerProbe;
+  readonly probes: PeerProbes;
   readonly clock: Clock;
-  readonly random: Random;
   readonly settings: Pick<AgentSettings, "pod">;
-  /** An address answered, or stopped answering. */
+  /** Triggers a reconcile. */
   readonly onChange: () => void;
 }
 
@@ -72,13 +70,9 @@ interface Listing {
   readonly entriesAt: ReadonlyMap<string, readonly AnyPeer[]>;
   /** The pods' own addresses by peerString, where others are advertised. */
   readonly podAddresses: ReadonlyMap<string, string>;
+  /** Core's own passphrase. */
+  readonly passphrase: string;
 }
-
-/** In milliseconds. The new Core is cut off until it is found, and a lost node never answers. */
-const probes = { deadline: 2_000, refresh: 10_000, retry: { initial: 1_000, maximum: 1_000 } };
-
-/** In milliseconds. A pod's own address may be out of reach for good. */
-const confirmations = { refresh: 600_000, retry: { initial: 5_000, maximum: 600_000 } };
 
 /** Milliseconds after which a connection is known to be alive. Dead ones lasted 68 to 140 s (measured, 27.1.0). */
 const survival = 300_000;
@@ -120,57 +114,53 @@ export class StaleConnections {
   /** By node id. */
   readonly #origins = new Map<string, Origin>();
   readonly #departed = new DepartedPods(survival);
-  readonly #ids: Lookups<string>;
-  /** The node ids at the pods of unconfirmed origins. */
-  readonly #confirmations: Lookups<string>;
   /** Planned validators of the agent's namespace without a connection, as of the last reconcile. */
   #unconnected: readonly AnyPeer[] = [];
-  #passphrase = "";
+  #current: readonly StaleConnection[] = [];
 
   constructor(options: StaleOptions) {
     this.#options = options;
-    const lookUp = (key: string, signal: AbortSignal): Promise<string> =>
-      options.probe.identify(key.slice(key.indexOf(" ") + 1), this.#passphrase, signal);
-    this.#ids = new Lookups({ ...options, ...probes, lookUp });
-    this.#confirmations = new Lookups({ ...options, ...confirmations, lookUp });
   }
 
-  /** Runs until the signal aborts, then rejects with its reason. */
-  async run(signal: AbortSignal): Promise<void> {
-    await Promise.all([this.#ids.run(signal), this.#confirmations.run(signal)]);
+  /** As of the last `update`. */
+  get current(): readonly StaleConnection[] {
+    return this.#current;
   }
 
   /** While Core's connections are unknown, none is stale and no lookup runs. */
-  pause(listing: Listing): readonly StaleConnection[] {
-    this.#departed.update(listing, this.#options.clock.monotonic());
-    this.#ids.want([]);
-    this.#confirmations.want([]);
-    return [];
+  pause(listing: Listing): void {
+    const { clock, probes } = this.#options;
+    this.#departed.update(listing, clock.monotonic());
+    probes.want("moves", []);
+    probes.want("confirmations", []);
+    this.#current = [];
   }
 
-  /** Returns the stale connections, and starts to look up the node ids at their old and new addresses. */
-  find(connections: readonly CorePeer[], listing: Listing, passphrase: string): readonly StaleConnection[] {
-    const now = this.#options.clock.monotonic();
-    this.#passphrase = passphrase;
+  /** Compares the connections with the list, and starts to look up the node ids at old and new addresses. */
+  update(connections: readonly CorePeer[], listing: Listing): void {
+    const { clock, probes } = this.#options;
+    const now = clock.monotonic();
     const stale: StaleConnection[] = [];
-    const asked: string[] = [];
+    const asked: Question[] = [];
     this.#rememberDeparted(connections, listing, now);
     for (const [id, origin] of this.#origins) {
       const connection = connections.find((each) => each.id === id && isOrigin(origin, each, now));
-      origin.isConfirmed ||= this.#confirmations.get(confirmationKey(id, origin)).value === id;
+      origin.isConfirmed ||=
+        probes.get("confirmations", questionOf(id, origin, origin.podAddress, listing)).id === id;
       if (!connection) this.#origins.delete(id);
       else if (!hasLeft(origin, listing)) origin.leftAt = undefined;
       else if (origin.isConfirmed) {
         origin.leftAt ??= now;
-        const found = this.#examine(connection, origin, listing, asked);
+        const { found, questions } = this.#examine(connection, origin, listing);
+        asked.push(...questions);
         if (!found) continue;
         if (isAlive(found, listing, now - origin.leftAt)) this.#origins.delete(id);
         else stale.push(found);
       } else this.#origins.delete(id);
     }
-    this.#ids.want(asked);
-    this.#confirmations.want(this.#unconfirmed());
-    return stale;
+    probes.want("moves", asked);
+    probes.want("confirmations", this.#unconfirmed(listing));
+    this.#current = stale;
   }
 
   /**
@@ -221,24 +211,25 @@ export class StaleConnections {
     this.#departed.clear();
   }
 
-  #unconfirmed(): readonly string[] {
-    const keys: string[] = [];
-    for (const [id, origin] of this.#origins) if (!origin.isConfirmed) keys.push(confirmationKey(id, origin));
-    return keys;
+  #unconfirmed(listing: Listing): readonly Question[] {
+    const questions: Question[] = [];
+    for (const [id, origin] of this.#origins)
+      if (!origin.isConfirmed) questions.push(questionOf(id, origin, origin.podAddress, listing));
+    return questions;
   }
 
-  /** Adds the keys that it needs answers for to `asked`. Undefined while no pod may be the successor. */
+  /** The verdict so far, and the questions that it rests on. There is none while no pod may be the successor. */
   #examine(
     connection: CorePeer,
     former: Origin,
     listing: Listing,
-    asked: string[],
-  ): StaleConnection | undefined {
+  ): { readonly found?: StaleConnection; readonly questions: readonly Question[] } {
+    const questions: Question[] = [];
     const ask = (address: string): boolean | undefined => {
-      const key = `${connection.id} ${address}`;
-      asked.push(key);
-      const { failure, value } = this.#ids.get(key);
-      return failure === undefined && value === undefined ? undefined : !failure && value === connection.id;
+      const question = questionOf(connection.id, former, address, listing);
+      questions.push(question);
+      const { failure, id } = this.#options.probes.get("moves", question);
+      return failure === undefined && id === undefined ? undefined : !failure && id === connection.id;
     };
     const same = listing.others.find((other) => isSameValidator(other, former.peer));
     // The pod of a Deployment returns under another name.
@@ -246,11 +237,11 @@ export class StaleConnections {
       (other) => tenantOf(other) === tenantOf(former.peer) && listing.entriesAt.has(other.peerString),
     );
     const candidates = (same ? [same] : renamed).filter((other) => !isNamed(other));
-    if (candidates.length === 0) return undefined;
+    if (candidates.length === 0) return { questions };
     const isOldAlive = ask(former.podAddress);
     const moved = candidates.find((other) => ask(podAddressOf(other, listing)) === true);
     const verdict = !moved || isOldAlive === undefined ? "unproven" : isOldAlive ? "duplicate" : "dead";
-    return { connection, former, successor: moved ?? same, verdict };
+    return { found: { connection, former, successor: moved ?? same, verdict }, questions };
   }
 }
 
@@ -261,8 +252,8 @@ function isOrigin({ address, seenAt }: Origin, connection: CorePeer, now: number
 }
 
 /** An answer counts for one connection only. */
-function confirmationKey(id: string, { podAddress, seenAt }: Origin): string {
-  return `${id}@${seenAt} ${podAddress}`;
+function questionOf(id: string, { seenAt }: Origin, address: string, { passphrase }: Listing): Question {
+  return { address, passphrases: [passphrase], connection: { id, seenAtMs: seenAt } };
 }
 
 /** True if the connection leads to the validator's present Core. `sinceLeft` is in milliseconds. */

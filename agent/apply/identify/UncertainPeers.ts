@@ -1,8 +1,9 @@
 import type { AnyPeer } from "../../../lib/contract/Peer.ts";
 import type { CorePeer } from "../../core/CoreApi.ts";
-import type { NetworkProbes, NetworkQuestion } from "../../core/NetworkProbes.ts";
+import type { PeerProbes } from "../../core/PeerProbes.ts";
+import type { Answer, Question } from "../../core/Question.ts";
 import type { Exclusions } from "../choose/assessPeering.ts";
-import type { PeerTarget } from "./PeerTarget.ts";
+import { type PeerTarget, validatorKey } from "./PeerTarget.ts";
 
 /** A peer whose Core has never answered, and why. */
 export interface SilentPeer {
@@ -25,8 +26,15 @@ interface UncertainQuery {
 
 interface Asked {
   readonly peer: AnyPeer;
-  /** An address with a new owner, or a Core with another passphrase, needs a new answer. */
-  readonly key: string;
+  readonly question: Question;
+}
+
+/** Undefined for a member of the network, and before the first answer. */
+function exclusionOf(answer: Answer): "elsewhere" | "slow" | "silent" | undefined {
+  if (answer.passphrase !== undefined) return undefined;
+  if (answer.isElsewhere) return "elsewhere";
+  if (answer.failure !== undefined) return "silent";
+  return answer.isSlow ? "slow" : undefined;
 }
 
 /**
@@ -35,27 +43,27 @@ interface Asked {
  * answered for this network. Any other peer leaves the plan, which picks the next one, and is asked again later.
  */
 export class UncertainPeers {
-  readonly #probes: NetworkProbes;
+  readonly #probes: PeerProbes;
   #asked: ReadonlyMap<string, Asked> = new Map();
 
-  constructor(probes: NetworkProbes) {
+  constructor(probes: PeerProbes) {
     this.#probes = probes;
   }
 
   /** The peers that have not answered for Core's network. */
   excluded(): Exclusions {
     const excluded = new Map<string, "elsewhere" | "slow" | "silent">();
-    for (const [peerString, { key }] of this.#asked) {
-      const answer = this.#probes.get(key);
-      if (answer && answer.is !== "on") excluded.set(peerString, answer.is);
+    for (const [peerString, { question }] of this.#asked) {
+      const why = exclusionOf(this.#probes.get("networks", question));
+      if (why !== undefined) excluded.set(peerString, why);
     }
     return excluded;
   }
 
   silent(): readonly SilentPeer[] {
-    return [...this.#asked.values()].flatMap(({ key, peer }) => {
-      const answer = this.#probes.get(key);
-      return answer?.is === "silent" ? [{ peer, detail: answer.detail }] : [];
+    return [...this.#asked.values()].flatMap(({ peer, question }) => {
+      const answer = this.#probes.get("networks", question);
+      return exclusionOf(answer) === "silent" ? [{ peer, detail: answer.failure ?? "" }] : [];
     });
   }
 
@@ -66,19 +74,17 @@ export class UncertainPeers {
     this.#requestProbes(query);
     return targets.map((target) => {
       const asked = this.#asked.get(target.peer.peerString);
-      const isOpen = target.planned && asked !== undefined && this.#probes.get(asked.key)?.is !== "on";
+      const isOpen = target.planned && asked !== undefined && !this.#isMember(asked.question);
       return isOpen ? { ...target, planned: false, isAwaited: true } : target;
     });
   }
 
-  #requestProbes({
-    connections,
-    targets,
-    unreached,
-    passphrase,
-    podAddresses,
-    uncertain,
-  }: UncertainQuery): void {
+  #isMember(question: Question): boolean {
+    return this.#probes.get("networks", question).passphrase !== undefined;
+  }
+
+  #requestProbes(query: UncertainQuery): void {
+    const { connections, passphrase, podAddresses, targets, uncertain, unreached } = query;
     const planned = new Map(
       targets.filter((each) => each.planned).map((each) => [each.peer.peerString, each]),
     );
@@ -86,28 +92,26 @@ export class UncertainPeers {
       connections.flatMap(({ address, authenticated }) => (authenticated ? address : [])),
     );
     const asked = new Map<string, Asked>();
-    const questions = new Map<string, NetworkQuestion>();
-    const proven: string[] = [];
+    const proven: Question[] = [];
     for (const peerString of new Set([...planned.keys(), ...this.#asked.keys()])) {
       const peer = uncertain.get(peerString);
       if (!peer) continue;
       const address = podAddresses.get(peerString) ?? peerString;
-      const key = `${peer.namespace}/${peer.name} ${address} ${passphrase}`;
+      const question = { address, passphrases: [passphrase], validator: validatorKey(peer) };
       const target = planned.get(peerString);
       // Core completes a handshake only within its network.
       const isProven = connected.has(address) || target?.connection?.authenticated === true;
-      const isMember = this.#probes.get(key)?.is === "on";
+      const isMember = this.#isMember(question);
       const needsRecheck = target?.addresses.some((each) => unreached.has(each)) === true;
-      asked.set(peerString, { peer, key });
-      questions.set(key, {
-        address,
-        passphrases: [passphrase],
-        isSettled: isProven || (isMember && !needsRecheck),
-      });
-      if (isProven) proven.push(key);
+      const isSettled = isProven || (isMember && !needsRecheck);
+      asked.set(peerString, { peer, question: { ...question, isSettled } });
+      if (isProven && !isMember) proven.push(question);
     }
     this.#asked = asked;
-    this.#probes.want(questions);
-    for (const key of proven) this.#probes.confirm(key, passphrase);
+    this.#probes.want(
+      "networks",
+      [...asked.values()].map(({ question }) => question),
+    );
+    for (const question of proven) this.#probes.confirm("networks", question, { passphrase });
   }
 }

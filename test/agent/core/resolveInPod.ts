@@ -3,8 +3,8 @@
  * makes of a good name beside six dead ones, and what it and the C library make of other names.
  */
 import { lookup } from "node:dns/promises";
-import { Lookups } from "../../../agent/apply/identify/Lookups.ts";
 import { peerProbe } from "../../../agent/core/PeerProbe.ts";
+import { PeerProbes } from "../../../agent/core/PeerProbes.ts";
 import { systemClock as clock } from "../../../lib/runtime/Clock.ts";
 import { systemRandom as random } from "../../../lib/runtime/Random.ts";
 import { DnsServer } from "../../lab/servers/DnsServer.ts";
@@ -43,20 +43,21 @@ for (const host of process.argv.slice(2)) {
 }
 
 const { promise, resolve } = Promise.withResolvers<void>();
-const lookups: Lookups<readonly string[]> = new Lookups({
+const nameOf = (address: string) => ({ address, passphrases: [] });
+const probes: PeerProbes = new PeerProbes({
   clock,
   random,
-  refresh: 60_000,
-  retry: { initial: 1_000, maximum: 60_000 },
-  lookUp: (host, inner) => peerProbe.resolve(host, inner),
+  probe: peerProbe,
+  settings: { loopbackPeers: false },
   onChange: () => {
-    if (Object.keys(lookups.get("good.example")).length > 0) resolve();
+    if (Object.keys(probes.get("names", nameOf("good.example"))).length > 0) resolve();
   },
 });
-lookups.want([...dead, "good.example"]);
-await Promise.race([lookups.run(signal), promise]);
+probes.want("names", [...dead, "good.example"].map(nameOf));
+await Promise.race([probes.run(signal), promise]);
+const { failure, ips } = probes.get("names", nameOf("good.example"));
 const result = {
-  good: lookups.get("good.example"),
+  good: { value: ips, failure },
   agent: Object.fromEntries(agent),
   library: Object.fromEntries(library),
 };
