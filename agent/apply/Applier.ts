@@ -17,7 +17,7 @@ import type { PeerSelection } from "./choose/PeerSelection.ts";
 import { CoreHistory } from "./history/CoreHistory.ts";
 import { PeerIdentifier } from "./identify/PeerIdentifier.ts";
 import { observeCore } from "./observe/observeCore.ts";
-import { observeRefusals } from "./observe/observeRefusals.ts";
+import { observeRefusals } from "./slots/observeSlots.ts";
 import { minDelay, type Schedule, scheduleNext } from "./plan/decideDelay.ts";
 import { planStep } from "./plan/planStep.ts";
 import { ApplyReport } from "./report/ApplyReport.ts";

@@ -5,7 +5,7 @@ import type { Identities } from "./identify/PeerIdentifier.ts";
 import { isWanted, type PeerTarget } from "./identify/PeerTarget.ts";
 import { isBlocked } from "./identify/StaleConnections.ts";
 import type { CoreObservation } from "./observe/observeCore.ts";
-import { limitTenants, omitUnneeded } from "./plan/limitTargets.ts";
+import { limitTenants, omitUnneeded } from "./slots/limitTargets.ts";
 
 /** What one reconcile knows when it plans its step. */
 export interface Snapshot extends Identities {

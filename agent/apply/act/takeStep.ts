@@ -1,10 +1,10 @@
 import type { CoreHistory } from "../history/CoreHistory.ts";
-import { sampleSlots } from "../observe/observeRefusals.ts";
+import { sampleSlots } from "../slots/observeSlots.ts";
 import type { Plan } from "../plan/planStep.ts";
 import type { Snapshot } from "../Snapshot.ts";
 import type { ActOptions } from "./ActOptions.ts";
 import { dialPeer } from "./dialPeer.ts";
-import { dropPeer } from "./dropPeer.ts";
+import { dropPeer } from "../slots/dropPeer.ts";
 import { reloadConfig } from "./reloadConfig.ts";
 
 /** Takes the planned step on Core, and records its result in the history. */

@@ -1,9 +1,9 @@
 import type { DropReason } from "../../../lib/contract/status/statusCodes.ts";
 import type { Random } from "../../../lib/runtime/Random.ts";
 import { CoreAttempts } from "./CoreAttempts.ts";
-import { type BackoffNotice, DropBackoff } from "./DropBackoff.ts";
-import { Refusals } from "./Refusals.ts";
-import { TenantDials } from "./TenantDials.ts";
+import { type BackoffNotice, DropBackoff } from "../slots/history/DropBackoff.ts";
+import { Refusals } from "../slots/history/Refusals.ts";
+import { TenantDials } from "../slots/history/TenantDials.ts";
 
 /**
  * What the agent has asked of Core, and what came of it. The Applier owns it and hands it to each step. Steps that

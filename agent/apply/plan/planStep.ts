@@ -7,7 +7,7 @@ import { isBlocked, staleConnectionOf } from "../identify/StaleConnections.ts";
 import type { Snapshot } from "../Snapshot.ts";
 import { decideStep, type Step } from "./decideStep.ts";
 import { nextDialAddress } from "./nextDialAddress.ts";
-import { type DropStep, planDrop } from "./planDrop.ts";
+import { type DropStep, planDrop } from "../slots/planDrop.ts";
 
 /** What one reconcile does to Core. */
 export interface Plan {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { TenantDials } from "../../../../agent/apply/history/TenantDials.ts";
+import { TenantDials } from "../../../../agent/apply/slots/history/TenantDials.ts";
 import type { CorePeer } from "../../../../agent/core/CoreApi.ts";
 import { makeValidator } from "../../../lab/fixtures/makeValidator.ts";
 

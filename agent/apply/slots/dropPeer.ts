@@ -2,11 +2,11 @@ import { dropReasons } from "../../../lib/contract/status/statusCodes.ts";
 import type { CorePeer } from "../../core/CoreApi.ts";
 import type { CoreHistory } from "../history/CoreHistory.ts";
 import { validatorKey } from "../identify/PeerTarget.ts";
-import { sampleSlots } from "../observe/observeRefusals.ts";
+import { sampleSlots } from "./observeSlots.ts";
 import { dialAddressOf } from "../plan/nextDialAddress.ts";
-import type { DropStep } from "../plan/planDrop.ts";
-import type { ActOptions } from "./ActOptions.ts";
-import { dialPeer } from "./dialPeer.ts";
+import type { DropStep } from "./planDrop.ts";
+import type { ActOptions } from "../act/ActOptions.ts";
+import { dialPeer } from "../act/dialPeer.ts";
 
 /** Milliseconds between two drops of one node id as dead. Other tenants can fake a move. */
 const deadPause = { own: 30_000, foreign: 1_800_000 };

@@ -1,6 +1,6 @@
-import type { CorePeer } from "../../core/CoreApi.ts";
-import type { PeerTarget } from "../identify/PeerTarget.ts";
-import type { DialAddress } from "../plan/DialAddress.ts";
+import type { CorePeer } from "../../../core/CoreApi.ts";
+import type { PeerTarget } from "../../identify/PeerTarget.ts";
+import type { DialAddress } from "../../plan/DialAddress.ts";
 
 interface TenantDial {
   /** The tenants that listed the address at the time (tenantOf). */

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { describeOutbound } from "../../../../agent/apply/plan/describeOutbound.ts";
+import { describeOutbound } from "../../../../agent/apply/slots/describeOutbound.ts";
 import type { CorePeer } from "../../../../agent/core/CoreApi.ts";
 
 const inside = ["10.96.0.6", "172.20.0.1", "192.168.0.1", "100.64.0.1"];

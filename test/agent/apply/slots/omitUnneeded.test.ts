@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import type { PeerTarget } from "../../../../agent/apply/identify/PeerTarget.ts";
-import { omitUnneeded } from "../../../../agent/apply/plan/limitTargets.ts";
+import { omitUnneeded } from "../../../../agent/apply/slots/limitTargets.ts";
 import type { CorePeer } from "../../../../agent/core/CoreApi.ts";
 import { makeValidator } from "../../../lab/fixtures/makeValidator.ts";
 

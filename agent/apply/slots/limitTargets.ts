@@ -1,4 +1,4 @@
-import type { FormerDial } from "../history/TenantDials.ts";
+import type { FormerDial } from "./history/TenantDials.ts";
 import { isWanted, type PeerTarget } from "../identify/PeerTarget.ts";
 
 /**

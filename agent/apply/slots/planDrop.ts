@@ -8,7 +8,7 @@ import {
 } from "../../../lib/contract/status/statusCodes.ts";
 import type { AgentSettings } from "../../agentSettings.ts";
 import type { ReadonlyHistory } from "../history/CoreHistory.ts";
-import type { Refusal } from "../history/Refusals.ts";
+import type { Refusal } from "./history/Refusals.ts";
 import { isRefused, type PeerTarget, validatorKey } from "../identify/PeerTarget.ts";
 import { type StaleConnection, staleConnectionOf } from "../identify/StaleConnections.ts";
 import type { Snapshot } from "../Snapshot.ts";

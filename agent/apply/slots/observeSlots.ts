@@ -2,10 +2,10 @@ import type { Clock } from "../../../lib/runtime/Clock.ts";
 import type { AgentSettings } from "../../agentSettings.ts";
 import { type CoreApi, type CorePeer, isOutbound } from "../../core/CoreApi.ts";
 import type { CoreHistory } from "../history/CoreHistory.ts";
-import type { TrialEvidence } from "../history/DropBackoff.ts";
-import type { SlotSample } from "../history/Refusals.ts";
+import type { TrialEvidence } from "./history/DropBackoff.ts";
+import type { SlotSample } from "./history/Refusals.ts";
 import { isRefused, validatorKey } from "../identify/PeerTarget.ts";
-import { dropSettingOf } from "../plan/decideDrop.ts";
+import { dropSettingOf } from "./decideDrop.ts";
 import type { Snapshot } from "../Snapshot.ts";
 
 interface RefusalOptions {

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import type { PeerTarget } from "../../../../agent/apply/identify/PeerTarget.ts";
-import { limitTenants } from "../../../../agent/apply/plan/limitTargets.ts";
-import type { FormerDial } from "../../../../agent/apply/history/TenantDials.ts";
+import { limitTenants } from "../../../../agent/apply/slots/limitTargets.ts";
+import type { FormerDial } from "../../../../agent/apply/slots/history/TenantDials.ts";
 import { makeValidator } from "../../../lab/fixtures/makeValidator.ts";
 
 function missing(index: number, namespace: string): PeerTarget {

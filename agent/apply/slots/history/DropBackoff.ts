@@ -1,4 +1,4 @@
-import type { RefusalReason } from "../../../lib/contract/status/statusCodes.ts";
+import type { RefusalReason } from "../../../../lib/contract/status/statusCodes.ts";
 import type { Refusal } from "./Refusals.ts";
 
 /** A drop that made room, until it is known to have helped. */

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { decideDrop, type DropInput, type OutboundPeer } from "../../../../agent/apply/plan/decideDrop.ts";
+import { decideDrop, type DropInput, type OutboundPeer } from "../../../../agent/apply/slots/decideDrop.ts";
 
 /** Public peers p1, p2, …; the first is the youngest. */
 function crowd(count: number, ...differing: readonly Partial<OutboundPeer>[]): OutboundPeer[] {
