@@ -24,6 +24,7 @@ const sections: Readonly<Record<string, readonly FindingCode[]>> = {
   "core-does-not-connect": ["core-not-healthy", "peers-unconnected"],
   "outbound-slots-are-full": ["outbound-slots-full"],
   "a-drop-did-not-help": ["drop-did-not-help"],
+  "core-cant-reach-an-outside-quorum": ["core-has-no-room", "drop-undone", "quorum-through-siblings"],
   "core-accepts-only-preferred-peers": ["preferred-peers-only"],
   "the-other-core-refuses": ["peer-refuses"],
   "a-validator-returns-after-its-node-was-lost": ["dead-connection"],

@@ -17,7 +17,7 @@ import type { PeerSelection } from "./choose/PeerSelection.ts";
 import { CoreHistory } from "./history/CoreHistory.ts";
 import { PeerIdentifier } from "./identify/PeerIdentifier.ts";
 import { observeCore } from "./observe/observeCore.ts";
-import { observeRefusals } from "./slots/observeSlots.ts";
+import { observeSlots } from "./slots/observeSlots.ts";
 import { minDelay, type Schedule, scheduleNext } from "./plan/decideDelay.ts";
 import { planStep } from "./plan/planStep.ts";
 import { ApplyReport } from "./report/ApplyReport.ts";
@@ -45,7 +45,7 @@ interface ApplierOptions {
 /**
  * The agent's main loop: it connects Core to the planned peers and verifies the result. It is level-triggered. Each
  * reconcile reads Core's state and takes at most one step, so that no step relies on outdated state. It adds missing
- * connections, and drops one only as decideDrop allows. It never bans a peer and never signals Core.
+ * connections, and drops one only as decideSlots allows. It never bans a peer and never signals Core.
  */
 export class Applier {
   readonly #options: ApplierOptions;
@@ -81,8 +81,9 @@ export class Applier {
     // Identify the peer behind each connection, and find out why Core refuses others.
     const now = clock.monotonic();
     const identified = this.#identifier.identify(peering, core, history.attempts.failed(now));
-    const snapshot = recordSnapshot({ core, peering, ...identified, at: now }, history, settings);
-    await observeRefusals(snapshot, options, history, signal);
+    const snapshot = { core, peering, ...identified, at: now };
+    recordSnapshot(snapshot, history);
+    await observeSlots(snapshot, options, history, signal);
 
     // Plan one step: a drop, a dial, a config-reload, or nothing.
     const plan = planStep(snapshot, history, settings, clock);

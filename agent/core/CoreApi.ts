@@ -1,3 +1,4 @@
+import type { QuorumSet } from "../../lib/contract/QuorumSet.ts";
 import type { CoreInfo } from "../../lib/contract/status/AgentStatus.ts";
 
 /** A connection in `/peers`. */
@@ -27,6 +28,21 @@ export interface CorePeers {
   readonly connections: readonly CorePeer[];
   /** Entries that could not be read and are missing from `connections`. */
   readonly unread: number;
+}
+
+/** The flooded messages, such as votes, that a connection has brought since it was made. */
+export interface MessageCounts {
+  /** Those that Core had from no other peer yet. */
+  readonly unique: number;
+  readonly duplicate: number;
+}
+
+/** Who Core is, and whom it trusts. */
+export interface OwnQuorum {
+  readonly nodeId: string;
+  readonly set: QuorumSet;
+  /** The node ids in the set and its inner sets. */
+  readonly members: ReadonlySet<string>;
 }
 
 /** Why Core gave no usable answer. */
@@ -72,8 +88,9 @@ export interface CoreApi {
   connect(ip: string, port: number, signal: AbortSignal): Promise<CoreResult<void>>;
   /** Ends the authenticated connection with this node id. It never bans. Fails if there is no such connection. */
   dropPeer(id: string, signal: AbortSignal): Promise<CoreResult<void>>;
-  /** The node ids of Core's quorum set. */
-  quorumSet(signal: AbortSignal): Promise<CoreResult<ReadonlySet<string>>>;
+  quorumSet(signal: AbortSignal): Promise<CoreResult<OwnQuorum>>;
+  /** By the node id of each authenticated peer. */
+  messageCounts(signal: AbortSignal): Promise<CoreResult<ReadonlyMap<string, MessageCounts>>>;
   /** How many outbound connections Core has refused since it started; see refusedOutboundMeter. */
   refusedOutbound(signal: AbortSignal): Promise<CoreResult<number>>;
   /** Fails with `unknown-command` on every released Core (up to 27.1). */

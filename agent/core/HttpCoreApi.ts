@@ -3,11 +3,12 @@ import type { CoreInfo } from "../../lib/contract/status/AgentStatus.ts";
 import type { Clock } from "../../lib/runtime/Clock.ts";
 import { AnswerTooLargeError } from "../../lib/runtime/AnswerTooLargeError.ts";
 import { DeadlineError, withDeadline } from "../../lib/runtime/withDeadline.ts";
-import type { CoreApi, CoreFailure, CorePeers, CoreResult } from "./CoreApi.ts";
+import type { CoreApi, CoreFailure, CorePeers, CoreResult, MessageCounts, OwnQuorum } from "./CoreApi.ts";
 import { type CoreAnswer, coreFailure, readConfigReload, readConnect, readDropPeer } from "./readAnswer.ts";
 import { readInfo } from "./readInfo.ts";
+import { readMessageCounts } from "./readMessageCounts.ts";
+import { readOwnQuorum } from "./readOwnQuorum.ts";
 import { readPeers } from "./readPeers.ts";
-import { readQuorumMembers } from "./readQuorumMembers.ts";
 import { readRefusedOutbound, refusedOutboundMeter } from "./readRefusedOutbound.ts";
 
 /** `/peers` takes about 60 KB with all default slots in use: 8 + 64 authenticated and 500 pending. */
@@ -87,8 +88,12 @@ export class HttpCoreApi implements CoreApi {
     return this.#call(`/droppeer?node=${encodeURIComponent(id)}`, readDropPeer, signal);
   }
 
-  quorumSet(signal: AbortSignal): Promise<CoreResult<ReadonlySet<string>>> {
-    return this.#call("/quorum?fullkeys=true", readQuorumMembers, signal);
+  quorumSet(signal: AbortSignal): Promise<CoreResult<OwnQuorum>> {
+    return this.#call("/quorum?fullkeys=true", readOwnQuorum, signal);
+  }
+
+  messageCounts(signal: AbortSignal): Promise<CoreResult<ReadonlyMap<string, MessageCounts>>> {
+    return this.#call("/peers?compact=false&fullkeys=true", readMessageCounts, signal);
   }
 
   refusedOutbound(signal: AbortSignal): Promise<CoreResult<number>> {

@@ -68,6 +68,8 @@ const policies = {
   moves: { deadlineMs: 2_000, refresh: 10_000, retry: { initial: 1_000, maximum: 1_000 } },
   /** Which network a Core is on. One of ours answers in one round trip, and changes its network only with a restart. */
   networks: { ...networks, refresh: { initial: 30_000, maximum: 600_000 }, slowAfterMs: 1_000 },
+  /** Whether a listed validator is in Core's quorum set. One answer is enough. */
+  roster: { ...networks, refresh: Infinity },
 } as const satisfies Record<string, TopicPolicy>;
 
 /** Why a question is asked. */

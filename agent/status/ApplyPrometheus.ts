@@ -34,7 +34,7 @@ export class ApplyPrometheus extends MetricSet implements ApplyMetrics, MountedM
   );
   readonly #drops = this.counter(
     "stellar_peer_agent_core_drops_total",
-    "Connections that the agent made Core drop, by reason: dead, room.",
+    "Connections that the agent made Core drop, by reason: dead, room, yield, undo.",
     "reason",
   );
   readonly #refusals = this.gauge(

@@ -187,10 +187,12 @@ agent:
   # The path of the config-reload request, with a leading / and no white space, such as /config-reload.
   reloadPath: /http-command?admin=true&command=config-reload
   # How many peers an agent asks its Core to connect to, from 1 to 1000. Keep it at or below Core's
-  # TARGET_PEER_CONNECTIONS. In a network of more than 41 validators, an agent asks for at most 12.
+  # TARGET_PEER_CONNECTIONS. An agent asks for at most 12 in a network of more than 41 validators, and for at most half
+  # unless Core's quorum set is all listed.
   maxDialedPeers: 8
   # When the agent may drop a peer of its Core: never, dead (only a connection to an address that a validator has left)
-  # or auto (also one outbound peer, to make room for a validator of yours). The annotation drop-peers overrides it.
+  # or auto (also one outbound peer, to make room for a validator of yours or for Core's own dials). The annotation
+  # drop-peers overrides it.
   dropPeers: auto
   # The agent's log level: trace, debug, info, warn, error, fatal or silent.
   logLevel: info

@@ -1,6 +1,6 @@
 import { readFields, readList, readText } from "../../lib/contract/readFields.ts";
 import { maxLedgerAge } from "../../lib/contract/status/AgentStatus.ts";
-import { type QuorumSet, readQuorumSet } from "./QuorumSet.ts";
+import { type QuorumSet, readQuorumSet } from "../../lib/contract/QuorumSet.ts";
 
 /** The requests that make a report. None of them changes Core. */
 export const reportPaths = {

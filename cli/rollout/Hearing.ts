@@ -1,6 +1,6 @@
 import { type CoreReport, isClosing } from "./CoreReport.ts";
 import { Quorum } from "./Quorum.ts";
-import type { QuorumSet } from "./QuorumSet.ts";
+import type { QuorumSet } from "../../lib/contract/QuorumSet.ts";
 import { remember } from "./remember.ts";
 import type { Trust } from "./Trust.ts";
 

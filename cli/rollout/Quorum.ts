@@ -1,4 +1,4 @@
-import { isSatisfied, keysOf, largestQuorum, type QuorumSet } from "./QuorumSet.ts";
+import { isSatisfied, keysOf, largestQuorum, type QuorumSet } from "../../lib/contract/QuorumSet.ts";
 import { remember } from "./remember.ts";
 
 /** The largest quorum among some validators, and what it would lose. Validators that share a set object cost as one. */

@@ -1,6 +1,6 @@
 import type { CoreReport } from "./CoreReport.ts";
 import { Quorum } from "./Quorum.ts";
-import { innerSetsOf, keysOf, type QuorumSet } from "./QuorumSet.ts";
+import { innerSetsOf, keysOf, type QuorumSet } from "../../lib/contract/QuorumSet.ts";
 import { remember } from "./remember.ts";
 
 const emptySet: QuorumSet = { threshold: 0, members: [] };

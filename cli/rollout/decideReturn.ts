@@ -2,7 +2,7 @@ import { isReady } from "../../webhook/provision/survey/podHealth.ts";
 import { isClosing } from "./CoreReport.ts";
 import type { CoreState, Survey, Validator } from "./CoreSurvey.ts";
 import { answering, describeState, neighborsOf } from "./decideRestart.ts";
-import { keysOf } from "./QuorumSet.ts";
+import { keysOf } from "../../lib/contract/QuorumSet.ts";
 import { isStarting } from "./returning.ts";
 
 export interface ReturnDecision {

@@ -1,7 +1,7 @@
 import { CoreNetwork } from "./CoreNetwork.ts";
 import { type CoreReport, isClosing, type NamedCore } from "./CoreReport.ts";
 import type { Hearing, View } from "./Hearing.ts";
-import { isSatisfied, keysOf, type QuorumSet } from "./QuorumSet.ts";
+import { isSatisfied, keysOf, type QuorumSet } from "../../lib/contract/QuorumSet.ts";
 import { remember } from "./remember.ts";
 
 export type { NamedCore };

@@ -10,7 +10,7 @@ import { decideRestart, isUp, neighborsOf, type RestartDecision } from "./decide
 import { ownContainers } from "./describeRestart.ts";
 import { membersOf, revisionLabel, type Workload } from "./observeOwner.ts";
 import type { RestartStep } from "./planRollout.ts";
-import { keysOf } from "./QuorumSet.ts";
+import { keysOf } from "../../lib/contract/QuorumSet.ts";
 import { findUnreadyPredecessor, inRestartOrder } from "./restartOrder.ts";
 import { describeAbsence, isCoreWell, isFailing, isOnItsWay, isStarting, isStranded } from "./returning.ts";
 import { hasValidatorLabels } from "./validatorPods.ts";

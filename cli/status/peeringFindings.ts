@@ -8,6 +8,7 @@ import { isOperatorsHelper } from "../../webhook/provision/survey/unlistedPods.t
 import { seenItems } from "../cluster/observe.ts";
 import type { Finding } from "../Finding.ts";
 import type { AgentReport } from "./readAgentReport.ts";
+import { slotFindings } from "./slotFindings.ts";
 import type { StatusObservation } from "./StatusObservation.ts";
 
 type Reports = ReadonlyMap<string, AgentReport>;
@@ -127,5 +128,6 @@ export function peeringFindings(
     ...noPeersFindings(observation, reports, peers, otherReleases),
     ...nodeIdFindings(reports),
     ...addressFindings(reports),
+    ...[...reports].flatMap(([pod, report]) => slotFindings(pod, report)),
   ];
 }

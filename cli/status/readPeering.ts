@@ -1,7 +1,8 @@
 import { networkOf } from "../../lib/contract/networks.ts";
 import { readFields, readList } from "../../lib/contract/readFields.ts";
-import type { SharedAddress, SharedNodeId } from "../../lib/contract/status/AgentStatus.ts";
+import type { SharedAddress, SharedNodeId, SlotProblems } from "../../lib/contract/status/AgentStatus.ts";
 import { text } from "./boundedText.ts";
+import { readSlotProblems } from "./slotFindings.ts";
 
 /** A reason code and its description. An agent of another version may use unknown codes. */
 export interface ReportedReason {
@@ -16,7 +17,7 @@ export interface ReportedOmission extends ReportedReason {
 }
 
 /** The parts of an agent's `/status` that explain why a Core has missing or wrong peers. */
-export interface ReportedPeering {
+export interface ReportedPeering extends SlotProblems {
   /** The network by Core's own passphrase, whatever the list calls it. */
   readonly coreNetwork?: string;
   /** Whether the agent's own view has its validator, and why not. Agents before 0.2.0 report neither. */
@@ -91,5 +92,6 @@ export function readPeering(status: unknown): ReportedPeering {
     ...(failures.length > 0 && { failures }),
     ...(sharedNodeIds.length > 0 && { sharedNodeIds }),
     ...(sharedAddresses.length > 0 && { sharedAddresses }),
+    ...readSlotProblems(apply),
   };
 }

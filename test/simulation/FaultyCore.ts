@@ -1,4 +1,4 @@
-import type { CoreApi, CorePeers, CoreResult } from "../../agent/core/CoreApi.ts";
+import type { CoreApi, CorePeers, CoreResult, MessageCounts, OwnQuorum } from "../../agent/core/CoreApi.ts";
 import { coreFailure } from "../../agent/core/readAnswer.ts";
 import type { CoreInfo } from "../../lib/contract/status/AgentStatus.ts";
 import type { Clock } from "../../lib/runtime/Clock.ts";
@@ -49,12 +49,16 @@ export class FaultyCore implements CoreApi {
     return this.#call(signal, () => this.#options.core.dropPeer(id, signal));
   }
 
-  quorumSet(signal: AbortSignal): Promise<CoreResult<ReadonlySet<string>>> {
+  quorumSet(signal: AbortSignal): Promise<CoreResult<OwnQuorum>> {
     return this.#call(signal, async () => {
       const answer = await this.#options.core.quorumSet(signal);
-      if (answer.ok) this.#options.onQuorumSet(answer.value);
+      if (answer.ok) this.#options.onQuorumSet(answer.value.members);
       return answer;
     });
+  }
+
+  messageCounts(signal: AbortSignal): Promise<CoreResult<ReadonlyMap<string, MessageCounts>>> {
+    return this.#call(signal, () => this.#options.core.messageCounts(signal));
   }
 
   refusedOutbound(signal: AbortSignal): Promise<CoreResult<number>> {

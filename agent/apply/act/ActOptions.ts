@@ -1,5 +1,6 @@
 import type { Clock } from "../../../lib/runtime/Clock.ts";
 import type { Log } from "../../../lib/runtime/Log.ts";
+import type { AgentSettings } from "../../agentSettings.ts";
 import type { CoreApi } from "../../core/CoreApi.ts";
 import type { PodEvents } from "../../PodEvents.ts";
 import type { ApplyMetrics } from "../ApplyMetrics.ts";
@@ -9,6 +10,7 @@ export interface ActOptions {
   readonly core: CoreApi;
   readonly clock: Clock;
   readonly log: Log;
+  readonly settings: Pick<AgentSettings, "pod">;
   readonly metrics: ApplyMetrics;
   readonly events?: Pick<PodEvents, "record">;
 }

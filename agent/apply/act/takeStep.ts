@@ -4,27 +4,29 @@ import type { Plan } from "../plan/planStep.ts";
 import type { Snapshot } from "../Snapshot.ts";
 import type { ActOptions } from "./ActOptions.ts";
 import { dialPeer } from "./dialPeer.ts";
-import { dropPeer } from "../slots/dropPeer.ts";
+import { takeSlotStep } from "../slots/takeSlotStep.ts";
 import { reloadConfig } from "./reloadConfig.ts";
 
 /** Takes the planned step on Core, and records its result in the history. */
 export async function takeStep(
   { isSettled, measured, step }: Plan,
-  { core: { connections } }: Snapshot,
+  snapshot: Snapshot,
   options: ActOptions,
   history: CoreHistory,
   signal: AbortSignal,
 ): Promise<void> {
   if (isSettled) history.dialError = history.reloadError = undefined;
   if (measured !== undefined) {
-    const before = await sampleSlots(connections, options, history, signal);
-    if (before) history.refusals.dialed(measured, before);
+    const before = await sampleSlots(snapshot.core.connections, options, history, signal);
+    if (before) history.slots.refusals.dialed(measured, before);
   }
   switch (step.do) {
     case "dial":
       return dialPeer(step.peer, options, history, signal);
     case "drop":
-      return dropPeer(step, connections, options, history, signal);
+    case "offer":
+    case "undo":
+      return takeSlotStep(step, { snapshot, options, history, signal });
     case "reload":
       return reloadConfig(step.mounted, options, history, signal);
     case "nothing":

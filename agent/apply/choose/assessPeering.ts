@@ -8,7 +8,7 @@ import { decideHealth, type Health } from "../observe/decideHealth.ts";
 import type { ChosenPeers } from "./choosePeers.ts";
 import { decideOwnNetwork, type OwnNetwork } from "./ownNetwork.ts";
 import { byAddress, type Membership, type NetworkPeers, peersOfNetwork } from "./peersOfNetwork.ts";
-import { planDialing } from "./planDialing.ts";
+import { type Identity, planDialing } from "./planDialing.ts";
 
 /** Why the plan leaves out a peer of an unknown network, by peerString. */
 export type Exclusions = ReadonlyMap<string, "elsewhere" | "slow" | "silent">;
@@ -49,6 +49,8 @@ interface PlanBasis {
 
 /** The peers that Core can have, and those that it should have. */
 interface PeerPlan extends Omit<NetworkPeers, "others"> {
+  /** The agent's own place on the ring. */
+  readonly self: Identity;
   /** Possible peers of Core, one per address. */
   readonly others: readonly AnyPeer[];
   /** The peers Core should be connected to, in either direction. */
@@ -71,6 +73,7 @@ export interface Peering extends PeerPlan {
 }
 
 const noPlan: PeerPlan = {
+  self: { namespace: "", name: "" },
   others: [],
   entriesAt: new Map(),
   uncertain: new Map(),
@@ -89,6 +92,7 @@ function makePlan({ chosen, excluded }: PlanBasis, membership: Membership, maxDi
   const entry = chosen.find((peer) => isOwnEntry(peer, self)) ?? { ...self, name: self.pod };
   return {
     ...found,
+    self: entry,
     others: found.others.length === found.entriesAt.size ? others : byAddress(others),
     otherNetworks: found.otherNetworks + [...left.values()].filter((why) => why === "elsewhere").length,
     planned: planDialing({ self: entry, others, maxDialed }),

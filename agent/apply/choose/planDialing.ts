@@ -2,7 +2,7 @@ import { type AnyPeer, type Peer, tenantOf } from "../../../lib/contract/Peer.ts
 import { byAddress } from "./peersOfNetwork.ts";
 import { hashText, lowestRanked, pairScore } from "./rendezvous.ts";
 
-type Identity = Pick<Peer, "cluster" | "namespace" | "name">;
+export type Identity = Pick<Peer, "cluster" | "namespace" | "name">;
 
 export interface DialingInput {
   /** The agent's own entry. */
@@ -38,6 +38,12 @@ function countAddresses(peers: readonly AnyPeer[], most: number): number {
 /** Validators of other clusters may have the same names. */
 function hashOf({ cluster, namespace, name }: Identity): number {
   return hashText(name, hashText(namespace, cluster === undefined ? undefined : hashText(cluster)));
+}
+
+/** Returns how far clockwise from this validator a peer lies on the ring of hashes. */
+export function ringDistance(self: Identity): (peer: Identity) => number {
+  const own = hashOf(self);
+  return (peer) => (hashOf(peer) - own) >>> 0;
 }
 
 /** Breaks ties between equal hashes. */

@@ -1,9 +1,10 @@
 import type { DropReason } from "../../../lib/contract/status/statusCodes.ts";
 import type { Random } from "../../../lib/runtime/Random.ts";
-import { CoreAttempts } from "./CoreAttempts.ts";
-import { type BackoffNotice, DropBackoff } from "../slots/history/DropBackoff.ts";
-import { Refusals } from "../slots/history/Refusals.ts";
+import type { OwnQuorum } from "../../core/CoreApi.ts";
+import type { BackoffNotice } from "../slots/history/DropBackoff.ts";
+import { type ReadonlySlotHistory, SlotHistory } from "../slots/history/SlotHistory.ts";
 import { TenantDials } from "../slots/history/TenantDials.ts";
+import { CoreAttempts } from "./CoreAttempts.ts";
 
 /**
  * What the agent has asked of Core, and what came of it. The Applier owns it and hands it to each step. Steps that
@@ -14,16 +15,12 @@ export class CoreHistory {
 
   // A restart of Core resets these, because its configuration may have changed.
   readonly attempts: CoreAttempts;
-  refusals = new Refusals();
-  dropBackoff: DropBackoff;
-  /** The node ids of Core's quorum set. The agent reads them only when it may have to make room. */
-  quorumSet: ReadonlySet<string> | undefined;
-  /** When the agent may ask for Core's count of refusals again after a failure. */
-  nextSampleAt = -Infinity;
+  slots: SlotHistory;
+  quorum: OwnQuorum | undefined;
 
   // These outlast a restart.
   readonly tenantDials = new TenantDials();
-  readonly dropCounts: Record<DropReason, number> = { dead: 0, room: 0 };
+  readonly dropCounts: Record<DropReason, number> = { dead: 0, room: 0, yield: 0, undo: 0 };
   /** When the agent may drop a node id as dead again. */
   readonly nextDeadDropAt = new Map<string, number>();
   passphrase: string | undefined;
@@ -37,27 +34,22 @@ export class CoreHistory {
   constructor(random: Random, onBackoff: (notice: BackoffNotice) => void) {
     this.#onBackoff = onBackoff;
     this.attempts = new CoreAttempts(random);
-    this.dropBackoff = new DropBackoff(onBackoff);
+    this.slots = new SlotHistory(onBackoff);
   }
 
   /** Records Core's start time. Returns true if Core restarted. */
   recordStart(startedOn: string): boolean {
     if (!this.attempts.recordStart(startedOn)) return false;
-    this.refusals = new Refusals();
-    this.dropBackoff = new DropBackoff(this.#onBackoff);
-    this.quorumSet = undefined;
-    this.nextSampleAt = -Infinity;
+    this.slots = new SlotHistory(this.#onBackoff);
+    this.quorum = undefined;
     return true;
   }
 }
 
 /** The history without the means to change it. */
-export interface ReadonlyHistory extends Readonly<
-  Pick<CoreHistory, "quorumSet" | "nextSampleAt" | "dialError" | "reloadError">
-> {
+export interface ReadonlyHistory extends Readonly<Pick<CoreHistory, "dialError" | "reloadError">> {
   readonly attempts: Pick<CoreAttempts, "reload" | "dial" | "at" | "next">;
-  readonly refusals: Pick<Refusals, "get">;
-  readonly dropBackoff: Pick<DropBackoff, "of" | "isPreferred" | "isWaiting" | "isFollowing">;
+  readonly slots: ReadonlySlotHistory;
   readonly tenantDials: Pick<TenantDials, "former">;
   readonly dropCounts: Readonly<Record<DropReason, number>>;
   readonly nextDeadDropAt: ReadonlyMap<string, number>;

@@ -7,6 +7,8 @@ import { type Exclusions, isSameExclusions, type Peering } from "../choose/asses
 import type { CoreObservation } from "../observe/observeCore.ts";
 import type { PeerTarget } from "./PeerTarget.ts";
 import { PeerTargets } from "./PeerTargets.ts";
+import { needsRoom } from "./quorumNeed.ts";
+import { Roster, type RosterView } from "./Roster.ts";
 import { type StaleConnection, StaleConnections } from "./StaleConnections.ts";
 import { type SilentPeer, UncertainPeers } from "./UncertainPeers.ts";
 
@@ -15,6 +17,7 @@ export interface Identities {
   /** The peers that are planned or may be connected; empty if Core's connections are unknown. */
   readonly targets: readonly PeerTarget[];
   readonly stale: readonly StaleConnection[];
+  readonly roster: RosterView;
   /** Core's own node id, if known. */
   readonly nodeId: string | undefined;
 }
@@ -23,7 +26,7 @@ interface PeerIdentifierOptions {
   readonly probe: PeerProbe;
   readonly clock: Clock;
   readonly random: Random;
-  readonly settings: Pick<AgentSettings, "pod" | "coreUrl" | "corePeerPort" | "loopbackPeers">;
+  readonly settings: Pick<AgentSettings, "pod" | "coreUrl" | "corePeerPort" | "loopbackPeers" | "reload">;
   /** Called when an answer changes. */
   readonly onChange: () => void;
 }
@@ -41,6 +44,7 @@ export class PeerIdentifier {
   readonly #targets: PeerTargets;
   readonly #uncertain: UncertainPeers;
   readonly #stale: StaleConnections;
+  readonly #roster: Roster;
   #nodeId: string | undefined;
 
   constructor(options: PeerIdentifierOptions) {
@@ -49,6 +53,7 @@ export class PeerIdentifier {
     this.#probes = probes;
     this.#targets = new PeerTargets({ ...options, probes });
     this.#uncertain = new UncertainPeers(probes);
+    this.#roster = new Roster({ ...options, probes });
     this.#stale = new StaleConnections({ ...options, probes });
   }
 
@@ -69,20 +74,26 @@ export class PeerIdentifier {
     if (obstacle) this.#stale.pause(listing);
     else this.#stale.update(core.connections, listing);
     const stale = this.#stale.current;
-    if (!core.peers?.ok) return { targets: [], stale, nodeId: this.nodeId };
+    const roster = this.#roster.update(peering, core);
+    if (!core.peers?.ok) return { targets: [], stale, roster, nodeId: this.nodeId };
 
     const connections = core.connections.filter(
       (each) => !stale.some(({ connection }) => connection === each),
     );
     const query = { ...listing, connections, unreached };
-    const planned = new Set(peering.planned.map(({ peerString }) => peerString));
+    const planned = new Set(roster.planned.map(({ peerString }) => peerString));
     const found = this.#targets.update({ ...query, planned });
     this.#nodeId = this.#targets.nodeId(passphrase);
-    const targets = this.#uncertain.admit({ ...query, uncertain, targets: found });
+    const targets = this.#uncertain.admit({
+      ...query,
+      uncertain,
+      targets: found,
+      isEager: needsRoom(roster.need),
+    });
     this.#stale.remember(targets, listing);
     // An excluded address may have a new owner, which changes the plan.
     if (basis && !isSameExclusions(basis.excluded, this.excluded())) this.#onChange();
-    return { targets, stale, nodeId: this.nodeId };
+    return { targets, stale, roster, nodeId: this.nodeId };
   }
 
   /** Core's own node id. The agent asks for it only while a planned peer is unreached. */

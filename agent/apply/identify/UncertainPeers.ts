@@ -22,6 +22,8 @@ interface UncertainQuery {
   readonly passphrase: string;
   /** The addresses that Core failed to connect to. */
   readonly unreached: ReadonlySet<string>;
+  /** Core needs room, so a validator that starts should be called before its own agent dials. */
+  readonly isEager: boolean;
 }
 
 interface Asked {
@@ -84,7 +86,7 @@ export class UncertainPeers {
   }
 
   #requestProbes(query: UncertainQuery): void {
-    const { connections, passphrase, podAddresses, targets, uncertain, unreached } = query;
+    const { connections, isEager, passphrase, podAddresses, targets, uncertain, unreached } = query;
     const planned = new Map(
       targets.filter((each) => each.planned).map((each) => [each.peer.peerString, each]),
     );
@@ -104,7 +106,7 @@ export class UncertainPeers {
       const isMember = this.#isMember(question);
       const needsRecheck = target?.addresses.some((each) => unreached.has(each)) === true;
       const isSettled = isProven || (isMember && !needsRecheck);
-      asked.set(peerString, { peer, question: { ...question, isSettled } });
+      asked.set(peerString, { peer, question: { ...question, isSettled, isEager } });
       if (isProven && !isMember) proven.push(question);
     }
     this.#asked = asked;

@@ -1,7 +1,7 @@
 import type { CoreInfo } from "../../../lib/contract/status/AgentStatus.ts";
 import type { Clock } from "../../../lib/runtime/Clock.ts";
 import type { Log } from "../../../lib/runtime/Log.ts";
-import type { CoreApi, CorePeer, CorePeers, CoreResult } from "../../core/CoreApi.ts";
+import type { CoreApi, CorePeer, CorePeers, CoreResult, OwnQuorum } from "../../core/CoreApi.ts";
 import type { CoreHistory } from "../history/CoreHistory.ts";
 
 /** Core's answers at the start of a reconcile. */
@@ -14,15 +14,17 @@ export interface CoreObservation {
   readonly peers: CoreResult<CorePeers> | undefined;
   /** The connections in `peers`; empty if they are unknown. */
   readonly connections: readonly CorePeer[];
+  /** Undefined until Core shows it. */
+  readonly quorum?: OwnQuorum | undefined;
 }
 
 interface ObserveOptions {
-  readonly core: Pick<CoreApi, "info" | "peers">;
+  readonly core: Pick<CoreApi, "info" | "peers" | "quorumSet">;
   readonly clock: Clock;
   readonly log: Log;
 }
 
-/** Reads `/info` and `/peers`, and records Core's start and passphrase in the history. */
+/** Reads `/info` and `/peers`, and the quorum set once in each run of Core. Records what outlasts the reconcile. */
 export async function observeCore(
   { clock, core, log }: ObserveOptions,
   history: CoreHistory,
@@ -36,5 +38,11 @@ export async function observeCore(
   if (hasRestarted) log.info({ event: "core.restarted", startedOn }, `Core restarted at ${startedOn}`);
   if (network !== "") history.passphrase = network;
   const peers = await core.peers(signal);
-  return { info, answeredAt, hasRestarted, peers, connections: peers.ok ? peers.value.connections : [] };
+  if (!peers.ok) return { info, answeredAt, hasRestarted, peers, connections: [] };
+  if (!history.quorum) {
+    const quorum = await core.quorumSet(signal);
+    if (quorum.ok) history.quorum = quorum.value;
+  }
+  const { connections } = peers.value;
+  return { info, answeredAt, hasRestarted, peers, connections, quorum: history.quorum };
 }

@@ -14,7 +14,7 @@ export interface StepInput {
   readonly mounted: string | undefined;
   readonly attempts: { readonly reload: ReloadRecord; dial(peerString: string): DialRecord | undefined };
   /** Dials to addresses that tenants have left. */
-  readonly former: readonly FormerDial[];
+  readonly former: readonly Omit<FormerDial, "address">[];
   readonly now: number;
 }
 

@@ -1,39 +1,37 @@
-import type { PeerRefusal } from "../../../lib/contract/status/AgentStatus.ts";
 import type { Clock } from "../../../lib/runtime/Clock.ts";
-import type { AgentSettings } from "../../agentSettings.ts";
 import type { ReadonlyHistory } from "../history/CoreHistory.ts";
 import { isRefused, isWanted } from "../identify/PeerTarget.ts";
 import { isBlocked, staleConnectionOf } from "../identify/StaleConnections.ts";
 import type { Snapshot } from "../Snapshot.ts";
 import { decideStep, type Step } from "./decideStep.ts";
 import { nextDialAddress } from "./nextDialAddress.ts";
-import { type DropStep, planDrop } from "../slots/planDrop.ts";
+import { decideSlots, type SlotsDecision } from "../slots/decideSlots.ts";
+import type { SlotSettings, SlotStep } from "../slots/SlotsInput.ts";
 
 /** What one reconcile does to Core. */
 export interface Plan {
-  readonly step: Step | DropStep;
+  readonly step: Step | SlotStep;
   /** The peerString of the refused peer that the step dials. Core's count of refusals is read before such a dial. */
   readonly measured?: string | undefined;
-  /** Why Core is not connected to peers that answer, by peerString. Absent while the agent must not touch Core. */
-  readonly refusals?: ReadonlyMap<string, PeerRefusal>;
+  /** Absent while the agent must not touch Core. */
+  readonly slots?: SlotsDecision;
   /** True if no dial or reload is left to do, now or later. */
   readonly isSettled: boolean;
 }
-
-type PlanSettings = Pick<AgentSettings, "dropPeers" | "pod" | "reload">;
 
 const handsOff: Plan = { step: { do: "nothing", dueIn: Infinity }, isSettled: false };
 
 /** The next dial or config-reload. */
 function planRegular(
-  { at: now, peering, stale, targets }: Snapshot,
+  { at: now, peering, stale }: Snapshot,
+  { held, targets }: SlotsDecision,
   { attempts, tenantDials }: ReadonlyHistory,
-  settings: PlanSettings,
+  settings: SlotSettings,
 ): { readonly step: Step; readonly isSettled: boolean } {
   const wanted = targets.filter(isWanted);
   const missing = wanted
     .filter(({ connection }) => !connection)
-    .filter(({ peer }) => !isBlocked(peer, stale))
+    .filter(({ peer }) => !isBlocked(peer, stale) && !held.has(peer.peerString))
     .flatMap((target) => nextDialAddress(target, attempts, stale) ?? []);
   const step = decideStep({
     setting: settings.reload,
@@ -45,14 +43,18 @@ function planRegular(
     former: tenantDials.former,
     now,
   });
-  return { step, isSettled: missing.length === 0 && step.do === "nothing" && step.dueIn === Infinity };
+  return {
+    step,
+    isSettled: missing.length + held.size === 0 && step.do === "nothing" && step.dueIn === Infinity,
+  };
 }
 
 /** It takes two dials to explain a refusal. These don't wait for the backoff. */
 function planMeasurement(
-  { stale, targets }: Snapshot,
-  { attempts, nextSampleAt, refusals }: ReadonlyHistory,
-  settings: PlanSettings,
+  { stale }: Snapshot,
+  { held, targets }: SlotsDecision,
+  { attempts, slots: { nextSampleAt, refusals } }: ReadonlyHistory,
+  settings: SlotSettings,
   now: number,
 ): Step | undefined {
   if (settings.reload === "off" || now < nextSampleAt) return undefined;
@@ -61,6 +63,7 @@ function planMeasurement(
     .find(
       ({ answer, connection, peer: { peerString } }) =>
         !connection &&
+        !held.has(peerString) &&
         !stale.some((each) => each.connection.address === answer?.address) &&
         !staleConnectionOf(peerString, stale) &&
         (refusals.get(peerString)?.needsSecondDial ?? true),
@@ -70,25 +73,27 @@ function planMeasurement(
 }
 
 /**
- * Plans at most one step, and changes nothing. A drop that is due comes first, then a dial or a config-reload, then a
+ * Plans at most one step, and changes nothing. A step for Core's slots comes first, then a dial or a config-reload, then a
  * dial that explains a refusal.
  */
 export function planStep(
   snapshot: Snapshot,
   history: ReadonlyHistory,
-  settings: PlanSettings,
+  settings: SlotSettings,
   clock: Pick<Clock, "monotonic" | "now">,
 ): Plan {
   if (snapshot.peering.obstacle) return handsOff;
   const now = clock.monotonic();
-  const { step: regular, isSettled } = planRegular(snapshot, history, settings);
-  const { drop, dueIn, refusals } = planDrop({ snapshot, history, settings, now, wallTime: clock.now() });
-  if (drop) return { step: drop, refusals, isSettled };
+  const slots = decideSlots({ snapshot, history, settings, now, wallTime: clock.now() });
+  const { step: regular, isSettled } = planRegular(snapshot, slots, history, settings);
+  if (slots.step) return { step: slots.step, slots, isSettled };
   const step =
-    regular.do === "nothing" ? (planMeasurement(snapshot, history, settings, now) ?? regular) : regular;
+    regular.do === "nothing"
+      ? (planMeasurement(snapshot, slots, history, settings, now) ?? regular)
+      : regular;
   if (step.do === "nothing")
-    return { step: { ...step, dueIn: Math.min(step.dueIn, dueIn) }, refusals, isSettled };
+    return { step: { ...step, dueIn: Math.min(step.dueIn, slots.dueIn) }, slots, isSettled };
   const dialed = step.do === "dial" ? step.peer.peerString : undefined;
-  const measured = snapshot.targets.find((target) => isRefused(target) && target.answer?.address === dialed);
-  return { step, measured: measured?.peer.peerString, refusals, isSettled };
+  const measured = slots.targets.find((target) => isRefused(target) && target.answer?.address === dialed);
+  return { step, measured: measured?.peer.peerString, slots, isSettled };
 }

@@ -80,8 +80,9 @@ export class ApplyReport {
   }
 
   /** Logs each refused peer once for each reason. A peer that is about to get a drop needs no warning. */
-  refusals({ refusals }: Plan): void {
-    if (!refusals) return;
+  refusals({ slots }: Plan): void {
+    if (!slots) return;
+    const { refusals } = slots;
     this.#refused.retain(refusals.keys());
     for (const [peer, refusal] of refusals) {
       const { noDrop, reason } = refusal;

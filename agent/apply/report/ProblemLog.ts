@@ -1,8 +1,14 @@
 import type { PeeringProblems } from "../../../lib/contract/status/AgentStatus.ts";
+import { describeNoRoom } from "../../../lib/contract/status/describeNoRoom.ts";
 import type { Log } from "../../../lib/runtime/Log.ts";
 
 interface Warning {
-  readonly event: "peers.omitted" | "peers.none" | "peers.shared-id" | "peers.shared-address";
+  readonly event:
+    | "peers.omitted"
+    | "peers.none"
+    | "peers.shared-id"
+    | "peers.shared-address"
+    | "peers.no-room";
   /** Distinguishes it from other warnings of the same event. Details may change without a new line. */
   readonly subject: string;
   readonly message: string;
@@ -13,6 +19,7 @@ const grace = 10_000;
 
 function warningsOf({
   noPeers,
+  noRoom,
   omission,
   sharedAddresses = [],
   sharedNodeIds = [],
@@ -27,6 +34,7 @@ function warningsOf({
       `this validator is not listed, so no other dials it: ${omission.detail}`,
     );
   if (noPeers) add("peers.none", noPeers.reason, `Core has no peer to connect to: ${noPeers.detail}`);
+  if (noRoom) add("peers.no-room", noRoom.noDrop, describeNoRoom(noRoom));
   for (const { nodeId, pods } of sharedNodeIds)
     add(
       "peers.shared-id",

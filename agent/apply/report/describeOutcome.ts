@@ -18,6 +18,8 @@ export interface Outcome {
   /** The state of each target. */
   readonly peers: readonly PeerStatus[];
   readonly problems: PeeringProblems;
+  /** The most outbound connections that the agent asks for; undefined if Core needs no room. */
+  readonly dialBudget: number | undefined;
   /** True while the plan still depends on the answers of other Cores. */
   readonly isProvisional: boolean;
 }
@@ -44,10 +46,11 @@ export function describeOutcome(
   { attempts }: ReadonlyHistory,
   settings: Pick<AgentSettings, "candidate" | "pod">,
 ): Outcome {
-  const { core, peering, stale, targets } = snapshot;
+  const { core, peering, stale } = snapshot;
+  const { budget, problems: slotProblems, refusals, targets = snapshot.targets } = plan.slots ?? {};
   const peers = describePeers(targets, (addresses) => attempts.at(addresses), now).map((status) =>
-    withRefusal(status, plan.refusals?.get(status.peerString), staleConnectionOf(status.peerString, stale)),
+    withRefusal(status, refusals?.get(status.peerString), staleConnectionOf(status.peerString, stale)),
   );
-  const problems = findProblems({ ...snapshot, silent }, settings);
-  return { core, peering, peers, problems, isProvisional: isProvisional(snapshot) };
+  const problems = { ...findProblems({ ...snapshot, targets, silent }, settings), ...slotProblems };
+  return { core, peering, peers, problems, dialBudget: budget, isProvisional: isProvisional(snapshot) };
 }

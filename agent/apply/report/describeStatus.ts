@@ -29,6 +29,7 @@ export function describeStatus(
     ...last?.problems,
     peers: last && peers?.ok ? withUnplanned(last.peers, last.peering.others) : [],
     nodeId,
+    dialBudget: last?.dialBudget,
     drops: { setting: settings.dropPeers, ...history.dropCounts },
     otherNetworks,
     usurping: claimants.map(({ namespace, name }) => `${namespace}/${name}`),

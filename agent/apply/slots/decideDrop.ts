@@ -1,17 +1,9 @@
 import type { DropsStatus } from "../../../lib/contract/status/AgentStatus.ts";
 import type { DropReason, NoDropReason } from "../../../lib/contract/status/statusCodes.ts";
-import type { AgentSettings } from "../../agentSettings.ts";
-
-/** One of Core's authenticated outbound connections. */
-export interface OutboundPeer {
-  readonly id: string;
-  readonly address: string;
-  readonly ageSeconds: number;
-  /** It is a listed validator or a static peer. */
-  readonly isListed: boolean;
-  /** It came back after a drop and displaced a validator, so Core prefers it. */
-  readonly isPreferred: boolean;
-}
+import type { OutboundPeer } from "./describeOutbound.ts";
+import type { Contribution } from "./messageRates.ts";
+import type { Bystander, Connection } from "./SlotsInput.ts";
+import { reservedSlots } from "./slotUse.ts";
 
 /** A validator answers at its new address with the node id of a connection to its former pod, which does not answer. */
 interface DeadConnection {
@@ -25,18 +17,21 @@ interface FullSlots {
   readonly cause: "slots-full";
   /** The refused peer's node id. */
   readonly id: string;
-  /** Core's own node id, if known. */
-  readonly ownId: string | undefined;
   readonly isOwnNamespace: boolean;
+  /** It is in another namespace, and another such validator has a slot or has just had a drop. */
+  readonly isForeignSlotTaken: boolean;
+  /** Core does not hear its quorum. */
+  readonly lacksQuorum: boolean;
   /** Undefined if it can't be read. */
   readonly quorumSet: ReadonlySet<string> | undefined;
   /** The number of outbound peers that Core had when it refused. */
   readonly slots: number;
   readonly outbound: readonly OutboundPeer[];
-  /** Milliseconds since the first refusal, and since the last. */
-  readonly sinceFirst: number;
+  /** What each peer gives, by node id. Undefined while that is being measured. */
+  readonly contributions: ReadonlyMap<string, Contribution> | "unreadable" | undefined;
+  /** Milliseconds since the last refusal. */
   readonly sinceLast: number;
-  /** An earlier drop has no result yet, or a connection may still turn out to be a listed peer's. */
+  /** It is not this peer's turn, an earlier drop has no result yet, or a connection may still turn out to be a listed peer's. */
   readonly isUnsettled: boolean;
 }
 
@@ -47,50 +42,71 @@ export type DropInput = (DeadConnection | FullSlots) & {
 };
 
 export type DropDecision =
-  | { readonly drop: { readonly id: string; readonly address: string }; readonly reason: DropReason }
+  | { readonly drop: Connection; readonly reason: DropReason; readonly bystanders?: readonly Bystander[] }
   | { readonly drop?: undefined; readonly reason: NoDropReason };
-
-/** Milliseconds for which the side with the greater node id leaves the drop to the other. */
-const headStart = 4_000;
 
 /** Milliseconds for which a refusal counts as evidence. */
 export const evidenceLifetime = 15_000;
 
-/** The effective DROP_PEERS. With RELOAD `off`, the agent changes nothing in Core. */
-export function dropSettingOf({
-  dropPeers,
-  reload,
-}: Pick<AgentSettings, "dropPeers" | "reload">): DropsStatus["setting"] {
-  return reload === "off" ? "never" : dropPeers;
+/**
+ * The peer that gives least goes first. Of equals, the youngest goes, because Core dials preferred peers before others.
+ * While Core searches for its quorum, the oldest goes, because the youngest is Core's latest try.
+ */
+function leastGivingFirst(
+  contributions: ReadonlyMap<string, Contribution>,
+  isSearching: boolean,
+): (a: OutboundPeer, b: OutboundPeer) => number {
+  const rate = ({ id }: OutboundPeer, kind: "uniqueRate" | "duplicateRate"): number =>
+    contributions.get(id)?.[kind] ?? 0;
+  return (a, b) =>
+    rate(a, "uniqueRate") - rate(b, "uniqueRate") ||
+    rate(a, "duplicateRate") - rate(b, "duplicateRate") ||
+    (a.ageSeconds - b.ageSeconds) * (isSearching ? -1 : 1) ||
+    (a.id < b.id ? -1 : 1);
 }
 
-/** The youngest connection goes first: Core dials preferred peers before others, and an old one has proven itself. */
-function youngestFirst(a: OutboundPeer, b: OutboundPeer): number {
-  return a.ageSeconds - b.ageSeconds || (a.id < b.id ? -1 : 1);
+/** Why this validator gets no slot, whoever holds them. */
+function findObjection(input: FullSlots, quorumSet: ReadonlySet<string>): NoDropReason | undefined {
+  const isMember = quorumSet.has(input.id);
+  if (!input.isOwnNamespace && !isMember) return "foreign";
+  if (input.isForeignSlotTaken) return "foreign-slot";
+  return input.lacksQuorum && !isMember ? "searching" : undefined;
 }
 
 function makeRoom(input: FullSlots): DropDecision {
-  const { id, outbound, ownId, quorumSet, slots } = input;
+  const { contributions, outbound, quorumSet, slots } = input;
   if (!quorumSet) return { reason: "no-quorum-set" };
-  if (!input.isOwnNamespace && !quorumSet.has(id)) return { reason: "foreign" };
+  const objection = findObjection(input, quorumSet);
+  if (objection !== undefined) return { reason: objection };
   const others = outbound.filter(({ isListed }) => !isListed);
-  const [victim] = others.filter((peer) => !peer.isPreferred && !quorumSet.has(peer.id)).sort(youngestFirst);
-  if (!victim) return { reason: "protected" };
-  if (others.length <= Math.max(1, Math.floor(slots / 2))) return { reason: "reserved" };
-  const isOutdated = outbound.length < slots || input.sinceLast > evidenceLifetime;
-  const isOthersTurn = (ownId === undefined || ownId > id) && input.sinceFirst < headStart;
-  if (isOutdated || isOthersTurn || input.isUnsettled) return { reason: "waiting" };
-  return { drop: { id: victim.id, address: victim.address }, reason: "room" };
+  const unprotected = others.filter((peer) => !peer.isSpared && !quorumSet.has(peer.id));
+  if (unprotected.length === 0) return { reason: "protected" };
+  if (others.length <= reservedSlots(slots)) return { reason: "reserved" };
+  if (contributions === "unreadable") return { reason: "no-counts" };
+  if (!contributions) return { reason: "waiting" };
+  const spares = unprotected.filter(({ id }) => contributions.get(id)?.isNeeded === false);
+  const [victim] = spares.toSorted(leastGivingFirst(contributions, input.lacksQuorum));
+  if (!victim) return { reason: "needed" };
+  // A connection that is less than a second old may have brought nothing yet.
+  const isOutdated = outbound.length < slots || input.sinceLast > evidenceLifetime || victim.ageSeconds < 1;
+  if (isOutdated || input.isUnsettled) return { reason: "waiting" };
+  const bystanders = others
+    .filter((peer) => peer !== victim)
+    .map((peer) => ({ id: peer.id, address: peer.address, isNeeded: !spares.includes(peer) }));
+  return { drop: { id: victim.id, address: victim.address }, reason: "room", bystanders };
 }
 
 /**
- * Decides which connection to drop for a peer that Core refuses, or why none. The agent gives a validator what Core
- * gives a preferred key (PeersList::acceptAuthenticatedPeer in src/overlay/OverlayManagerImpl.cpp, v27.1.0), and less:
+ * Decides which connection to drop for a peer that Core refuses, or why none.
  *
- * - A dead connection goes, because Core refuses a second one with the same node id (Peer::recvHello).
+ * - A dead connection goes, because Core refuses a second one with the same node id (Peer::recvHello in
+ *   src/overlay/Peer.cpp, v27.1.0).
  * - One outbound peer makes room, only for a validator of the agent's namespace or of Core's quorum set. It is never a
- *   listed or static peer, or a member of the quorum set. Half of the slots, and at least one, stay with other peers.
- * - One connection serves both sides, so the side with the smaller node id goes first.
+ *   listed or static peer, a member of the quorum set, or one that Core depends on. Half of the slots, and at least
+ *   one, stay with other peers.
+ * - Other namespaces get one slot in this way, because a pod that only forwards to a member passes for that member.
+ * - A Core that is out of sync tries a new peer each minute (OverlayManagerImpl::tick). Only a member of its quorum set
+ *   is worth disturbing that search.
  */
 export function decideDrop(input: DropInput): DropDecision {
   const isAllowed =

@@ -1,13 +1,23 @@
 import { type CorePeer, isOutbound } from "../../core/CoreApi.ts";
 import type { ChosenPeers } from "../choose/choosePeers.ts";
 import type { PeerTarget } from "../identify/PeerTarget.ts";
-import type { OutboundPeer } from "./decideDrop.ts";
+
+/** One of Core's authenticated outbound connections. */
+export interface OutboundPeer {
+  readonly id: string;
+  readonly address: string;
+  readonly ageSeconds: number;
+  /** It is a listed validator or a static peer. */
+  readonly isListed: boolean;
+  /** An earlier drop has shown that Core prefers or needs it. */
+  readonly isSpared: boolean;
+}
 
 /**
  * Core shows a peer under the port that it announces, not the one that was dialed (Peer::recvHello in
  * src/overlay/Peer.cpp, v27.1.0), so the host alone counts. On loopback, only the port tells Cores apart.
  */
-function hostOf(address: string): string {
+export function hostOf(address: string): string {
   return address.startsWith("127.") ? address : address.slice(0, address.lastIndexOf(":"));
 }
 
@@ -27,7 +37,7 @@ export function describeOutbound(
   connections: readonly CorePeer[],
   { knowsAll, peers, podAddresses }: KnownPeers,
   targets: readonly PeerTarget[],
-  isPreferred: (id: string) => boolean,
+  isSpared: (id: string) => boolean,
 ): readonly OutboundPeer[] {
   const addresses = [
     ...peers.map(({ peerString }) => peerString),
@@ -42,6 +52,6 @@ export function describeOutbound(
     ageSeconds,
     isListed:
       id === "" || ids.has(id) || hosts.has(hostOf(address)) || (!knowsAll && privateAddress.test(address)),
-    isPreferred: isPreferred(id),
+    isSpared: isSpared(id),
   }));
 }

@@ -1,5 +1,6 @@
 import type { FormerDial } from "./history/TenantDials.ts";
 import { isWanted, type PeerTarget } from "../identify/PeerTarget.ts";
+import type { SlotsInput } from "./SlotsInput.ts";
 
 /**
  * Unplans the targets that Core does not need. Other listed peers may have taken its outbound slots,
@@ -51,4 +52,16 @@ export function limitTenants(
       ? { ...target, planned: false }
       : target,
   );
+}
+
+/** The snapshot's targets, with only those planned that Core needs and that are within their tenant's limit. */
+export function limitTargets({ history, settings, snapshot }: SlotsInput): readonly PeerTarget[] {
+  const { peering } = snapshot;
+  const targets = peering.health.verdict === "healthy" ? omitUnneeded(snapshot.targets) : snapshot.targets;
+  const wanted = targets.filter(isWanted);
+  if (wanted.every(({ connection }) => connection)) return targets;
+  // A planned peer with an inbound connection needs no outbound slot.
+  const inbound = wanted.filter(({ connection }) => connection?.direction === "inbound").length;
+  const spare = settings.maxDialedPeers - peering.planned.length + inbound;
+  return limitTenants(targets, history.tenantDials.former, { spare, namespace: settings.pod.namespace });
 }

@@ -2,69 +2,103 @@ import type { Clock } from "../../../lib/runtime/Clock.ts";
 import type { AgentSettings } from "../../agentSettings.ts";
 import { type CoreApi, type CorePeer, isOutbound } from "../../core/CoreApi.ts";
 import type { CoreHistory } from "../history/CoreHistory.ts";
-import type { TrialEvidence } from "./history/DropBackoff.ts";
-import type { SlotSample } from "./history/Refusals.ts";
 import { isRefused, validatorKey } from "../identify/PeerTarget.ts";
-import { dropSettingOf } from "./decideDrop.ts";
 import type { Snapshot } from "../Snapshot.ts";
+import { evidenceLifetime } from "./decideDrop.ts";
+import type { Trial, TrialEvidence } from "./history/judgeTrial.ts";
+import type { SlotSample } from "./history/Refusals.ts";
+import type { SlotHistory } from "./history/SlotHistory.ts";
+import { dropSettingOf } from "./SlotsInput.ts";
 
-interface RefusalOptions {
-  readonly core: Pick<CoreApi, "quorumSet" | "refusedOutbound">;
+interface ObserveOptions {
+  readonly core: Pick<CoreApi, "messageCounts" | "refusedOutbound">;
   readonly clock: Clock;
   readonly settings: Pick<AgentSettings, "dropPeers" | "reload">;
 }
 
-/** Milliseconds before the agent asks again for a count that Core failed to give. */
-const sampleRetry = 60_000;
+/** Before the agent asks again for a count that Core failed to give. */
+const sampleRetryMs = 60_000;
+
+/** An older sample of messages says too little about the present. */
+const sampleLifetimeMs = 60_000;
 
 /** Reads Core's count of refusals. Resolves with undefined if Core fails to give it, and for a minute afterward. */
 export async function sampleSlots(
   connections: readonly CorePeer[],
-  { clock, core }: Pick<RefusalOptions, "clock" | "core">,
-  history: CoreHistory,
+  { clock, core }: Pick<ObserveOptions, "clock" | "core">,
+  { slots }: CoreHistory,
   signal: AbortSignal,
 ): Promise<SlotSample | undefined> {
-  if (clock.monotonic() < history.nextSampleAt) return undefined;
+  if (clock.monotonic() < slots.nextSampleAt) return undefined;
   const count = await core.refusedOutbound(signal);
   if (count.ok) return { refused: count.value, outbound: connections.filter(isOutbound).length };
-  history.nextSampleAt = clock.monotonic() + sampleRetry;
+  slots.nextSampleAt = clock.monotonic() + sampleRetryMs;
   return undefined;
 }
 
-function evidenceOf(validator: string, { targets }: Snapshot, { refusals }: CoreHistory): TrialEvidence {
-  const { answer, connection, peer } = targets.find((each) => validatorKey(each.peer) === validator) ?? {};
+async function sampleMessages(
+  { clock, core }: ObserveOptions,
+  slots: SlotHistory,
+  signal: AbortSignal,
+): Promise<void> {
+  const answer = await core.messageCounts(signal);
+  if (!answer.ok) {
+    slots.messages = "unreadable";
+    return;
+  }
+  const last = { counts: answer.value, at: clock.monotonic() };
+  const first = typeof slots.messages === "object" ? slots.messages.first : last;
+  slots.messages = { first: last.at - first.at < sampleLifetimeMs ? first : last, last };
+}
+
+function evidenceOf(trial: Trial, { core, targets }: Snapshot, { refusals }: SlotHistory): TrialEvidence {
+  const { answer, connection, peer } =
+    targets.find((each) => validatorKey(each.peer) === trial.validator) ?? {};
   return {
     address: answer?.address,
     connectedId: connection?.authenticated ? connection.id : undefined,
     refusal: peer && refusals.get(peer.peerString),
+    hasReturned: core.connections.some((each) => isOutbound(each) && each.id === trial.droppedId),
   };
 }
 
 /**
- * Records in the history why measured dials failed and whether earlier drops helped. Reads Core's quorum set once a
- * drop may depend on it. It sends Core no request unless a peer is refused.
+ * Records in the history why measured dials failed, what came of earlier drops, and what each peer gives if a drop may
+ * follow. It sends Core no request unless a peer is refused.
  */
-export async function observeRefusals(
+export async function observeSlots(
   snapshot: Snapshot,
-  options: RefusalOptions,
+  options: ObserveOptions,
   history: CoreHistory,
   signal: AbortSignal,
 ): Promise<void> {
   if (snapshot.peering.obstacle) return;
-  const { clock, core, settings } = options;
-  const { dropBackoff, refusals } = history;
+  const { clock, settings } = options;
+  const { slots } = history;
+  const { dropBackoff, droppedPeers, refusals } = slots;
   const { connections } = snapshot.core;
-  const refused = snapshot.targets.filter(isRefused);
-  const outbound = connections.filter(isOutbound).map(({ id }) => id);
-  refusals.observe(outbound.length, new Set(refused.map(({ peer }) => peer.peerString)));
+  slots.ableSince = Math.min(slots.ableSince, snapshot.at);
+  slots.hadQuorum ||= snapshot.peering.health.verdict === "healthy";
 
+  const refused = snapshot.targets.filter(isRefused);
+  refusals.observe(
+    connections.filter(isOutbound).length,
+    new Set(refused.map(({ peer }) => peer.peerString)),
+  );
   const ended = refused.filter(({ connection, peer }) => !connection && refusals.isDialing(peer.peerString));
   const after = ended.length > 0 ? await sampleSlots(connections, options, history, signal) : undefined;
-  for (const { peer } of ended) refusals.ended(peer.peerString, after, clock.monotonic());
-  dropBackoff.observe((validator) => evidenceOf(validator, snapshot, history), outbound, clock.monotonic());
+  const now = clock.monotonic();
+  for (const { peer } of ended) refusals.ended(peer.peerString, after, now);
 
-  const isFull = refused.some(({ peer }) => refusals.get(peer.peerString)?.cause === "slots-full");
-  if (!isFull || history.quorumSet || dropSettingOf(settings) !== "auto") return;
-  const answer = await core.quorumSet(signal);
-  if (answer.ok) history.quorumSet = answer.value;
+  droppedPeers.observe(connections, now);
+  for (const id of dropBackoff.observe((trial) => evidenceOf(trial, snapshot, slots), now))
+    droppedPeers.spare(id);
+
+  const mayDrop = refused.some(({ peer }) => {
+    const { cause, lastAt = -Infinity } = refusals.get(peer.peerString) ?? {};
+    return (
+      cause === "slots-full" && now - lastAt <= evidenceLifetime && !dropBackoff.of(validatorKey(peer), now)
+    );
+  });
+  if (mayDrop && dropSettingOf(settings) === "auto") await sampleMessages(options, slots, signal);
 }

@@ -162,6 +162,9 @@ export interface DropsStatus {
   readonly setting: "never" | "dead" | "auto";
   readonly dead: number;
   readonly room: number;
+  /** Agents before 0.4.0 report neither. */
+  readonly yield?: number;
+  readonly undo?: number;
 }
 
 export interface PeerStatus {
@@ -214,8 +217,34 @@ export interface SharedAddress {
   readonly peers: number;
 }
 
+/** Core lacks its quorum and dials nobody, because listed validators hold its outbound slots. */
+export interface NoRoom {
+  /** Core dials only while it has fewer outbound peers. */
+  readonly limit: number;
+  /** The number of outbound peers that are listed validators. */
+  readonly validators: number;
+  /** Why the agent gives no slot back. */
+  readonly noDrop: NoDropReason;
+}
+
+/** A peer that the agent dropped and connected again, because ledgers stopped without it. */
+export interface UndoneDrop {
+  readonly address: string;
+  readonly nodeId: string;
+  /** Time until the agent may make room again. */
+  readonly retryInSeconds: number;
+}
+
+/** What stands between Core and a quorum outside the list. Agents before 0.4.0 report none of it. */
+export interface SlotProblems {
+  readonly noRoom?: NoRoom;
+  readonly undoneDrop?: UndoneDrop;
+  /** Core needs validators that are not listed, and hears them only through listed ones. */
+  readonly noOutsidePeer?: true;
+}
+
 /** What the agent measures beyond its planned connections. Agents of earlier releases report none of it. */
-export interface PeeringProblems {
+export interface PeeringProblems extends SlotProblems {
   /** Absent while the validator is listed, and for a Core that is not a validator. */
   readonly omission?: OwnOmission | undefined;
   readonly noPeers?: NoPeers | undefined;
@@ -248,6 +277,8 @@ export interface ApplierStatus extends PeeringProblems {
   readonly peers: readonly PeerStatus[];
   /** Core's own node id. The agent asks for it only while a planned peer is unreached. */
   readonly nodeId?: string | undefined;
+  /** The most outbound connections that the agent asks for now; absent if Core's quorum set is all listed. */
+  readonly dialBudget?: number | undefined;
   /** Agents before 0.3.0 never drop, and don't report it. */
   readonly drops?: DropsStatus;
   /** Number of validators on other networks. */

@@ -138,6 +138,8 @@ export function cureFor(reason: RefusalReason, noDrop: string | undefined): stri
 export const dropReasons = {
   dead: "its validator answers from a new pod",
   room: "a validator needs its outbound slot",
+  yield: "Core lacks its quorum, and needs the slot to dial for itself",
+  undo: "Core needs the peer that had the slot before",
 } as const;
 
 export type DropReason = keyof typeof dropReasons;
@@ -146,6 +148,10 @@ export type DropReason = keyof typeof dropReasons;
 export const noDropReasons = {
   disabled: "agent.dropPeers does not allow it",
   foreign: "the peer is neither in this namespace nor in Core's quorum set",
+  "foreign-slot": "other namespaces get one slot by a drop, and one drop in 30 minutes",
+  searching: "Core is searching for its quorum, and the peer is not in its quorum set",
+  needed: "Core depends on the messages of each peer that could go",
+  "no-counts": "Core does not show which peers bring it messages",
   "no-quorum-set": "Core's quorum set can't be read",
   reserved: "half of the outbound slots, and at least one, stay with other peers",
   protected: "every outbound peer is listed, static, preferred or in Core's quorum set",

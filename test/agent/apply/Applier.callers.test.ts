@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { afterEach, describe, it } from "node:test";
 import type { PeerStatus } from "../../../lib/contract/status/AgentStatus.ts";
-import { ApplierScene } from "../../lab/scenes/ApplierScene.ts";
+import { ApplierScene, needingV2 } from "../../lab/scenes/ApplierScene.ts";
 import { makeValidator } from "../../lab/fixtures/makeValidator.ts";
 
 const minute = 60_000;
@@ -15,7 +15,7 @@ describe("an applier whose Core is called from an address that is not in the lis
   let scene: ApplierScene;
 
   async function open(): Promise<ApplierScene> {
-    scene = await new ApplierScene({ validators: 3 }).startHealthy();
+    scene = await new ApplierScene({ validators: 3, core: needingV2 }).startHealthy();
     return scene;
   }
 
@@ -75,6 +75,8 @@ describe("an applier whose Core is called from an address that is not in the lis
     const dialed = scene.dialed().length;
     const heir = makeValidator(4, { ip: three.ip });
     scene.join(heir, { key: "heir" });
+    // Otherwise Core may dial the old address by itself.
+    scene.network.forget(scene.core);
     scene.network.connect(scene.join(moved, own), scene.core.address);
     await scene.clock.advance(1_000);
     scene.publish([...scene.peers.slice(0, 2), moved, heir]);

@@ -52,6 +52,12 @@ async function crowded(options: Crowding = {}): Promise<readonly string[]> {
   return knownPeers;
 }
 
+/** Core closes ledgers by itself, and trusts none of the other validators. */
+const selfSufficient: Crowding = {
+  siblings: { quorumMember: false },
+  coreOf: () => ({ quorumSet: { threshold: 1, members: ["v1"] } }),
+};
+
 /** Core loses one outbound peer, and dials this address by itself. */
 function giveSlotTo(address: string): void {
   const outbound = scene.network.connectionsOf(scene.core).find((each) => each.direction === "outbound");
@@ -68,7 +74,7 @@ describe("an agent whose Core has no free outbound slot", () => {
       await scene.clock.advance(15_000);
       assert.deepEqual(scene.states(), { v2: "connected", v3: "connected" });
       await scene.clock.advance(10 * minute);
-      assert.deepEqual(scene.status().drops, { setting: "auto", dead: 0, room: 2 });
+      assert.deepEqual(scene.status().drops, { setting: "auto", dead: 0, room: 2, yield: 0, undo: 0 });
       assert.equal(dropped().length, 2);
       assert.equal(scene.log.about("core.drop").length, 2);
       assert.equal(scene.metrics.times("dropped room"), 2);
@@ -141,7 +147,7 @@ describe("an agent whose Core has no free outbound slot", () => {
     it(`recognizes a validator of ${namespace} that was down and returns through a Service`, async () => {
       const service = "10.96.0.2:11625";
       const returning = makeValidator(2, { namespace });
-      await crowded({ siblings: { quorumMember: false } });
+      await crowded(selfSufficient);
       scene.network.route(service, () => returning.peerString);
       scene.other(2).stop();
       scene.publish([makeValidator(1), returning]).run();
@@ -167,7 +173,7 @@ describe("an agent whose Core has no free outbound slot", () => {
         return { ...result, value: { ...result.value, connections: [...result.value.connections, call] } };
       },
     });
-    await crowded({ siblings: { quorumMember: false }, wrap });
+    await crowded({ ...selfSufficient, wrap });
     scene.network.route(service, () => sibling.peerString);
     giveSlotTo(service);
     await scene.clock.advance(1_000);
@@ -187,7 +193,7 @@ describe("an agent whose Core has no free outbound slot", () => {
   ] as const)
     it(`keeps the Service connection of ${whose} validator that it has yet to identify`, async () => {
       const [service, silent] = ["10.96.0.3:11625", makeValidator(3, entry)];
-      await crowded({ siblings: { quorumMember: false } });
+      await crowded(selfSufficient);
       scene.network.route(service, () => silent.peerString);
       giveSlotTo(service);
       await scene.clock.advance(10_000);
@@ -214,7 +220,8 @@ describe("an agent whose Core has no free outbound slot", () => {
     assert.deepEqual(why("v2"), ["remote-refuses", undefined]);
     scene.core.database.bans.clear();
     for (const before = dials(); dials() === before;) await scene.clock.advance(1_000);
-    await scene.clock.advance(5_000);
+    // The agent first counts the peers' messages for one ledger.
+    await scene.clock.advance(8_000);
     assert.deepEqual(scene.states(), { v2: "connected" });
   });
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { afterEach, describe, it } from "node:test";
 import type { PeerStatus } from "../../../lib/contract/status/AgentStatus.ts";
-import { ApplierScene } from "../../lab/scenes/ApplierScene.ts";
+import { ApplierScene, needingV2 } from "../../lab/scenes/ApplierScene.ts";
 import { makeExternal } from "../../lab/fixtures/makeExternal.ts";
 import { makeValidator } from "../../lab/fixtures/makeValidator.ts";
 
@@ -15,7 +15,7 @@ describe("an applier with a static peer that has a name", () => {
   /** Validators v1 and v2, and static peers. */
   async function open(staticPeers: string): Promise<ApplierScene> {
     const environment = { STATIC_PEERS: staticPeers };
-    scene = await new ApplierScene({ validators: 2, environment }).startHealthy();
+    scene = await new ApplierScene({ validators: 2, environment, core: needingV2 }).startHealthy();
     return scene;
   }
 

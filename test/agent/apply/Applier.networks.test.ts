@@ -62,10 +62,18 @@ describe("an agent among validators whose entries name no network", () => {
     });
 
   it("asks only the peers that it dials, and those only once", async () => {
-    open(testnet, { [testnet]: range(2, 60) }).publish(range(1, 60).map(bare));
+    const core = { passphrase: testnet, quorumSet: { threshold: 1, members: ["v1"] } };
+    open(testnet, { [testnet]: range(2, 60) }, { core }).publish(range(1, 60).map(bare));
     await scene.clock.advance(3_600_000);
     assert.equal(dialed().length, 8);
     assert.deepEqual(scene.probe.asked.toSorted(), dialed());
+  });
+
+  it("asks each validator once to find out that its quorum is all listed", async () => {
+    open(testnet, { [testnet]: range(2, 60) }).publish(range(1, 60).map(bare));
+    await scene.clock.advance(3_600_000);
+    assert.equal(dialed().length, 8);
+    assert.deepEqual(scene.probe.asked.toSorted(), addresses(...range(2, 60)).toSorted());
   });
 
   it("does not take a Core that is down for another network, and connects it when it is up", async () => {

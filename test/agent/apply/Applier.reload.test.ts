@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { afterEach, describe, it } from "node:test";
-import { ApplierScene } from "../../lab/scenes/ApplierScene.ts";
+import { ApplierScene, needingV2 } from "../../lab/scenes/ApplierScene.ts";
 import type { ApplierSceneOptions } from "../../lab/scenes/ApplierScene.ts";
 import { makeValidator } from "../../lab/fixtures/makeValidator.ts";
 
@@ -11,7 +11,11 @@ describe("an applier and config-reload", () => {
   const scenes: ApplierScene[] = [];
 
   async function start(options: ApplierSceneOptions = {}): Promise<ApplierScene> {
-    const scene = await new ApplierScene({ validators: 6, ...options }).startHealthy();
+    const scene = await new ApplierScene({
+      validators: 6,
+      ...options,
+      core: { ...needingV2, ...options.core },
+    }).startHealthy();
     scenes.push(scene);
     return scene.publish(scene.peers.slice(0, 4)).mount().run();
   }

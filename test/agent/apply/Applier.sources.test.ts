@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { afterEach, describe, it } from "node:test";
 import type { CoreApi } from "../../../agent/core/CoreApi.ts";
 import type { Peer } from "../../../lib/contract/Peer.ts";
-import { ApplierScene } from "../../lab/scenes/ApplierScene.ts";
+import { ApplierScene, needingV2 } from "../../lab/scenes/ApplierScene.ts";
 import type { ApplierSceneOptions } from "../../lab/scenes/ApplierScene.ts";
 import { makeDocument } from "../../lab/fixtures/makeDocument.ts";
 import { makeValidator } from "../../lab/fixtures/makeValidator.ts";
@@ -28,7 +28,11 @@ describe("an applier between its view and the mounted list", () => {
 
   /** Opens a scene with a healthy Core, and another Core at the stranger's address. */
   async function open(options: ApplierSceneOptions = {}): Promise<ApplierScene> {
-    const scene = await new ApplierScene({ validators: 5, ...options }).startHealthy();
+    const scene = await new ApplierScene({
+      validators: 5,
+      ...options,
+      core: { ...needingV2, ...options.core },
+    }).startHealthy();
     scene.join(stranger);
     scenes.push(scene);
     return scene;

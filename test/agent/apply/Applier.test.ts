@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { afterEach, describe, it } from "node:test";
-import { ApplierScene } from "../../lab/scenes/ApplierScene.ts";
+import { ApplierScene, needingV2 } from "../../lab/scenes/ApplierScene.ts";
 import type { ApplierSceneOptions } from "../../lab/scenes/ApplierScene.ts";
 import { makeExternal } from "../../lab/fixtures/makeExternal.ts";
 import { makeValidator } from "../../lab/fixtures/makeValidator.ts";
@@ -54,7 +54,7 @@ describe("an applier", () => {
   });
 
   it("dials a new validator at once, and does nothing when one is gone", async () => {
-    const scene = (await open({ validators: 5 }).startHealthy()).run();
+    const scene = (await open({ validators: 5, core: needingV2 }).startHealthy()).run();
     scene.publish(scene.peers.slice(0, 4));
     await scene.clock.advance(minute);
     const asked = scene.dials().length;
@@ -68,13 +68,13 @@ describe("an applier", () => {
     assert.ok(scene.isConfirmed());
   });
 
-  it("never drops, bans or reconfigures: it requests only info, peers, connect and reload", async () => {
+  it("never drops, bans or reconfigures: it requests only info, peers, quorum, connect and reload", async () => {
     const scene = (await open().startHealthy()).publish().mount().run();
     await scene.clock.advance(minute);
     scene.publish(scene.peers.slice(0, 2)).mount();
     await scene.clock.advance(minute);
     const paths = new Set(scene.core.requests.map(({ target }) => target.split("?")[0]));
-    assert.deepEqual(paths, new Set(["/info", "/peers", "/http-command", "/connect"]));
+    assert.deepEqual(paths, new Set(["/info", "/peers", "/quorum", "/http-command", "/connect"]));
     assert.ok(scene.core.requests.every(({ method }) => method === "GET"));
   });
 

@@ -4,7 +4,7 @@ import * as fc from "fast-check";
 import type { CoreReport } from "../../../cli/rollout/CoreReport.ts";
 import { decideSpare } from "../../../cli/rollout/decideSpare.ts";
 import { Quorum } from "../../../cli/rollout/Quorum.ts";
-import { keysOf, largestQuorum, type QuorumSet, readQuorumSet } from "../../../cli/rollout/QuorumSet.ts";
+import { keysOf, largestQuorum, type QuorumSet, readQuorumSet } from "../../../lib/contract/QuorumSet.ts";
 
 const keys = ["a", "b", "c", "d", "e", "f"];
 

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import * as fc from "fast-check";
 import { decideSpare } from "../../../cli/rollout/decideSpare.ts";
-import { keysOf, largestQuorum } from "../../../cli/rollout/QuorumSet.ts";
+import { keysOf, largestQuorum } from "../../../lib/contract/QuorumSet.ts";
 import { coreOf, followedBy, of, sharing } from "./quorumFixtures.ts";
 
 /** Asks about the first of the Cores in the cluster. */

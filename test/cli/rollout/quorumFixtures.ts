@@ -1,6 +1,6 @@
 import type { CoreReport } from "../../../cli/rollout/CoreReport.ts";
 import type { NamedCore } from "../../../cli/rollout/decideSpare.ts";
-import { keysOf, type QuorumSet } from "../../../cli/rollout/QuorumSet.ts";
+import { keysOf, type QuorumSet } from "../../../lib/contract/QuorumSet.ts";
 
 export function of(threshold: number, ...members: readonly (string | QuorumSet)[]): QuorumSet {
   return { threshold, members };

@@ -1,4 +1,11 @@
-import type { CoreApi, CorePeer, CorePeers, CoreResult } from "../../../agent/core/CoreApi.ts";
+import type {
+  CoreApi,
+  CorePeer,
+  CorePeers,
+  CoreResult,
+  MessageCounts,
+  OwnQuorum,
+} from "../../../agent/core/CoreApi.ts";
 import {
   type CoreAnswer,
   coreFailure,
@@ -7,8 +14,9 @@ import {
   readDropPeer,
 } from "../../../agent/core/readAnswer.ts";
 import { readInfo, readQuorumSet } from "../../../agent/core/readInfo.ts";
+import { readMessageCounts } from "../../../agent/core/readMessageCounts.ts";
+import { readOwnQuorum } from "../../../agent/core/readOwnQuorum.ts";
 import { readPeers } from "../../../agent/core/readPeers.ts";
-import { readQuorumMembers } from "../../../agent/core/readQuorumMembers.ts";
 import { readRefusedOutbound, refusedOutboundMeter } from "../../../agent/core/readRefusedOutbound.ts";
 import type { CoreInfo } from "../../../lib/contract/status/AgentStatus.ts";
 import type { CoreModel, RecordedRequest } from "./CoreModel.ts";
@@ -83,8 +91,12 @@ export class ModelCoreApi implements CoreApi {
     return this.#call(`/droppeer?node=${encodeURIComponent(id)}`, readDropPeer, signal);
   }
 
-  quorumSet(signal: AbortSignal): Promise<CoreResult<ReadonlySet<string>>> {
-    return this.#call("/quorum?fullkeys=true", readQuorumMembers, signal);
+  quorumSet(signal: AbortSignal): Promise<CoreResult<OwnQuorum>> {
+    return this.#call("/quorum?fullkeys=true", readOwnQuorum, signal);
+  }
+
+  messageCounts(signal: AbortSignal): Promise<CoreResult<ReadonlyMap<string, MessageCounts>>> {
+    return this.#call("/peers?compact=false&fullkeys=true", readMessageCounts, signal);
   }
 
   refusedOutbound(signal: AbortSignal): Promise<CoreResult<number>> {

@@ -19,6 +19,12 @@ import { ScriptedPeerView } from "../ScriptedPeerView.ts";
 
 const passphrase = "Test SDF Network ; September 2015";
 
+/**
+ * By default a Core trusts every Core of its passphrase, listed or not. With these options it needs only v2, so that its
+ * quorum is all listed while a test lists more validators or fewer.
+ */
+export const needingV2 = { quorumSet: { threshold: 2, members: ["v1", "v2"] } };
+
 export interface ApplierSceneOptions {
   readonly environment?: Readonly<Record<string, string>>;
   /** Options for the agent's Core. */

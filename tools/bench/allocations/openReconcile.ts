@@ -17,13 +17,16 @@ export function openReconcile(validators: number): () => Promise<unknown> {
     return { address: peerString, direction: "outbound", authenticated: true, id: name };
   });
   const chosen: ChosenPeers = { peers, source: "picture", reason: "", hash: "", since: 0 };
+  const members = peers.map(({ name }) => name);
+  const quorum = { nodeId: own.name, set: { threshold: members.length, members }, members: new Set(members) };
   const done = { ok: true, value: undefined } as const;
   const core: CoreApi = {
     info: async () => ({ ok: true, value: makeInfo() }),
     peers: async () => ({ ok: true, value: { connections, unread: 0 } }),
     connect: async () => done,
     dropPeer: async () => done,
-    quorumSet: async () => ({ ok: true, value: new Set() }),
+    quorumSet: async () => ({ ok: true, value: quorum }),
+    messageCounts: async () => ({ ok: true, value: new Map() }),
     refusedOutbound: async () => ({ ok: true, value: 0 }),
     configReload: async () => done,
   };

@@ -1,6 +1,6 @@
 import type { Survey, Validator } from "../../../cli/rollout/CoreSurvey.ts";
 import { decideRestart } from "../../../cli/rollout/decideRestart.ts";
-import { keysOf, type QuorumSet } from "../../../cli/rollout/QuorumSet.ts";
+import { keysOf, type QuorumSet } from "../../../lib/contract/QuorumSet.ts";
 import type { Figure } from "../../report/Figure.ts";
 
 const rounds = 5;

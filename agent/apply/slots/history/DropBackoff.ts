@@ -1,28 +1,5 @@
 import type { RefusalReason } from "../../../../lib/contract/status/statusCodes.ts";
-import type { Refusal } from "./Refusals.ts";
-
-/** A drop that made room, until it is known to have helped. */
-interface Trial {
-  /** The validator, as validatorKey names it. */
-  readonly validator: string;
-  /** The node id that it claimed. */
-  readonly id: string;
-  /** Where it was dialed. */
-  readonly address: string;
-  readonly droppedId: string;
-  /** In monotonic milliseconds. */
-  readonly at: number;
-  isConnected: boolean;
-}
-
-/** What a reconcile shows of a validator. */
-export interface TrialEvidence {
-  /** The node id of its authenticated connection, if it has one. */
-  readonly connectedId: string | undefined;
-  /** Where it answers the agent. */
-  readonly address: string | undefined;
-  readonly refusal: Refusal | undefined;
-}
+import { judgeTrial, type Trial, type TrialEvidence, type TrialVerdict } from "./judgeTrial.ts";
 
 export interface Backoff {
   /** In monotonic milliseconds. */
@@ -38,9 +15,6 @@ export interface BackoffNotice {
   readonly milliseconds: number;
 }
 
-/** Milliseconds after a drop. A dropped peer that Core prefers is back within 13 s (PeerManager.cpp, v27.1.0). */
-const trial = { connected: 1_000, deadline: 10_000, over: 30_000 };
-
 /** In milliseconds. Each backoff is twice as long as the one before. */
 const pause = { initial: 1_800_000, maximum: 21_600_000 };
 
@@ -49,13 +23,13 @@ const most = { failures: 2, drops: 5 };
 
 /**
  * Follows each drop that made room, and keeps the agent from flapping. A drop that can't help a validator stops drops
- * for it; two drops that did not help stop all. It covers one run of Core, whose configuration may differ in the next.
+ * for it; two drops that did not help stop all.
  */
 export class DropBackoff {
   readonly #onBackoff: (notice: BackoffNotice) => void;
-  readonly #preferred = new Set<string>();
   readonly #byValidator = new Map<string, Backoff>();
   #forAll: Backoff = { until: -Infinity };
+  #foreignUntil = -Infinity;
   #trials: readonly Trial[] = [];
   #drops: readonly Trial[] = [];
   #failedAt: readonly number[] = [];
@@ -76,8 +50,14 @@ export class DropBackoff {
     return this.#trials.length > 0;
   }
 
-  isPreferred(id: string): boolean {
-    return this.#preferred.has(id);
+  /** True from a drop until its validator has the slot, or has failed to get it. */
+  isUndecided(validator: string): boolean {
+    return this.#trials.some((trial) => trial.validator === validator && !trial.isConnected);
+  }
+
+  /** True within half an hour of a drop for a validator of another namespace, whatever came of it. */
+  isForeignPaused(now: number): boolean {
+    return now < this.#foreignUntil;
   }
 
   of(validator: string, now: number): Backoff | undefined {
@@ -86,7 +66,8 @@ export class DropBackoff {
     return until > now ? { until, cause: own?.cause ?? all.cause } : undefined;
   }
 
-  dropped(drop: Omit<Trial, "isConnected">): void {
+  dropped(drop: Omit<Trial, "isConnected">, isForeign: boolean): void {
+    if (isForeign) this.#foreignUntil = drop.at + pause.initial;
     const started = { ...drop, isConnected: false };
     this.#trials = [...this.#trials, started];
     this.#drops = [...this.#drops.filter(({ at }) => drop.at - at < pause.initial), started];
@@ -99,47 +80,35 @@ export class DropBackoff {
     this.#fail(validator, "Core does not drop peers", now);
   }
 
-  /** Updates the trials. `outboundIds` are the node ids of Core's authenticated outbound peers. */
-  observe(
-    evidenceOf: (validator: string) => TrialEvidence,
-    outboundIds: readonly string[],
-    now: number,
-  ): void {
+  /** Records that ledgers stopped after a drop. */
+  undone(validator: string, now: number): Backoff {
+    this.#trials = this.#trials.filter((trial) => trial.validator !== validator);
+    // Several drops may be undone for one stop.
+    if (now < this.#forAll.until) return this.#forAll;
+    return this.#backOff(validator, "all", "ledgers stopped without the dropped peer", now);
+  }
+
+  /** Updates the trials. Returns the node ids of the dropped peers that Core turned out to prefer. */
+  observe(evidenceOf: (trial: Trial) => TrialEvidence, now: number): readonly string[] {
     for (const [validator, { until }] of this.#byValidator)
       if (until <= now) this.#byValidator.delete(validator);
-    this.#trials = this.#trials.filter((each) =>
-      this.#continues(each, evidenceOf(each.validator), outboundIds.includes(each.droppedId), now),
+    const judged = this.#trials.map((trial) => ({
+      trial,
+      verdict: judgeTrial(trial, evidenceOf(trial), now),
+    }));
+    this.#trials = judged.flatMap(({ trial, verdict }) =>
+      verdict.is === "open" ? { ...trial, isConnected: verdict.isConnected } : [],
+    );
+    for (const { trial, verdict } of judged) this.#record(trial.validator, verdict, now);
+    return judged.flatMap(({ trial, verdict }) =>
+      verdict.is === "failed" && verdict.isPreferred ? trial.droppedId : [],
     );
   }
 
-  #continues(
-    each: Trial,
-    { address, connectedId, refusal }: TrialEvidence,
-    hasReturned: boolean,
-    now: number,
-  ): boolean {
-    const { at, droppedId, id, validator } = each;
-    if (connectedId === id) {
-      // A Core without an inbound slot refuses only after this one has accepted.
-      each.isConnected ||= now - at >= trial.connected;
-      return now - at < trial.over;
-    }
-    const cause = refusal && refusal.lastAt > at ? refusal.cause : undefined;
-    if (connectedId !== undefined)
-      this.#backOff(validator, "all", "it has another node id than it claimed", now);
-    else if (!each.isConnected && cause === "preferred-only")
-      this.#backOff(validator, "all", "Core refuses it with a free slot, too", now, "preferred-only");
-    else if (hasReturned) {
-      this.#preferred.add(droppedId);
-      this.#fail(validator, "the dropped peers returned, so Core seems to prefer them", now);
-    } else if (each.isConnected) {
-      // A validator that restarts also loses its connection. One that was displaced is refused again.
-      if (cause !== "slots-full" || address !== each.address) return now - at < trial.over;
-      this.#fail(validator, "Core gives its slot to peers that it prefers", now);
-    } else if (cause === "remote") this.#refusedRemotely(validator, now);
-    else if (cause === undefined && now - at < trial.deadline) return true;
-    else this.#fail(validator, "it did not get the free slot", now);
-    return false;
+  #record(validator: string, verdict: TrialVerdict, now: number): void {
+    if (verdict.is === "futile") this.#backOff(validator, "all", verdict.why, now, verdict.cause);
+    else if (verdict.is === "refused-remotely") this.#refusedRemotely(validator, now);
+    else if (verdict.is === "failed") this.#fail(validator, verdict.why, now);
   }
 
   /** Counts a drop that did not help. True if that was one too many. */

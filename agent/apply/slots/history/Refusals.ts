@@ -18,8 +18,7 @@ export interface Refusal {
   readonly needsSecondDial: boolean;
   /** The most outbound peers that Core has had. If it refuses because they are full, these are its slots. */
   readonly slots: number;
-  /** When the first and the last dial ended, in monotonic milliseconds. */
-  readonly firstAt: number;
+  /** When the last dial ended, in monotonic milliseconds. */
   readonly lastAt: number;
 }
 
@@ -38,6 +37,16 @@ export class Refusals {
   readonly #dials = new Map<string, SlotSample>();
   readonly #refusals = new Map<string, Refusal>();
   #mostOutbound = 0;
+  #hasBeenFull = false;
+
+  get mostOutbound(): number {
+    return this.#mostOutbound;
+  }
+
+  /** True once two dials in a row have shown that Core has no more slots than it has ever filled. */
+  get hasBeenFull(): boolean {
+    return this.#hasBeenFull;
+  }
 
   get(peerString: string): Refusal | undefined {
     return this.#refusals.get(peerString);
@@ -66,12 +75,12 @@ export class Refusals {
     if (!before || !after) return;
     const cause = causeOf(before, after, this.#mostOutbound);
     const last = this.#refusals.get(peerString);
+    this.#hasBeenFull ||= cause === "slots-full" && last?.cause === cause;
     this.#refusals.set(peerString, {
       cause,
       confirmed: last?.cause === cause ? cause : last?.confirmed,
       needsSecondDial: !last || (last.cause === last.confirmed && cause !== last.cause),
       slots: this.#mostOutbound,
-      firstAt: last?.firstAt ?? now,
       lastAt: now,
     });
   }

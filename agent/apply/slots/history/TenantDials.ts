@@ -11,6 +11,7 @@ interface TenantDial {
 
 /** The last dial to an address that no planned peer has. */
 export interface FormerDial extends TenantDial {
+  readonly address: string;
   /** It takes one of Core's outbound slots, or is about to. */
   readonly isConnected: boolean;
 }
@@ -31,8 +32,9 @@ export class TenantDials {
     return this.#former;
   }
 
+  /** A dial to an outside peer is for no tenant. */
   dialed(peer: DialAddress, now: number): void {
-    this.#dials.set(peer.peerString, { tenants: peer.tenants, at: now });
+    if (peer.tenants.length > 0) this.#dials.set(peer.peerString, { tenants: peer.tenants, at: now });
   }
 
   /** Compares the dials with the planned peers and Core's connections. */
@@ -48,6 +50,10 @@ export class TenantDials {
     const former = [...this.#dials].filter(([address]) => !present.has(address));
     for (const [address, { at }] of former)
       if (!connected.has(address) && now - at >= retention) this.#dials.delete(address);
-    this.#former = former.map(([address, dial]) => ({ ...dial, isConnected: connected.has(address) }));
+    this.#former = former.map(([address, dial]) => ({
+      ...dial,
+      address,
+      isConnected: connected.has(address),
+    }));
   }
 }

@@ -1,17 +1,25 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { decideDrop, type DropInput, type OutboundPeer } from "../../../../agent/apply/slots/decideDrop.ts";
+import { decideDrop, type DropInput } from "../../../../agent/apply/slots/decideDrop.ts";
+import type { OutboundPeer } from "../../../../agent/apply/slots/describeOutbound.ts";
+import type { Contribution } from "../../../../agent/apply/slots/messageRates.ts";
 
 /** Public peers p1, p2, …; the first is the youngest. */
 function crowd(count: number, ...differing: readonly Partial<OutboundPeer>[]): OutboundPeer[] {
   return Array.from({ length: count }, (_, index) => ({
     id: `p${index + 1}`,
     address: `198.18.0.${index + 1}:11625`,
-    ageSeconds: index,
+    ageSeconds: index + 1,
     isListed: false,
-    isPreferred: false,
+    isSpared: false,
     ...differing[index],
   }));
+}
+
+/** What p1, p2, … give; nothing by default. */
+function giving(...differing: readonly Partial<Contribution>[]) {
+  const idle = { uniqueRate: 0, duplicateRate: 0, isNeeded: false };
+  return new Map(crowd(9).map(({ id }, index) => [id, { ...idle, ...differing[index] }]));
 }
 
 const full = {
@@ -19,12 +27,13 @@ const full = {
   setting: "auto",
   backoff: 0,
   id: "b",
-  ownId: "a",
   isOwnNamespace: true,
   quorumSet: new Set(["a"]),
   slots: 8,
   outbound: crowd(8),
-  sinceFirst: 0,
+  isForeignSlotTaken: false,
+  lacksQuorum: false,
+  contributions: giving(),
   sinceLast: 0,
   isUnsettled: false,
 } as const;
@@ -37,21 +46,40 @@ function outcome(differing: Partial<DropInput>): string {
 
 describe("making room", () => {
   const cases: readonly (readonly [string, Partial<DropInput>, string])[] = [
-    ["drops the youngest outbound peer", { outbound: crowd(8).toReversed() }, "p1"],
+    ["drops the youngest of equals", { outbound: crowd(8).toReversed() }, "p1"],
     ["needs the setting auto", { setting: "dead" }, "disabled"],
     ["waits for the end of a backoff", { backoff: 1 }, "backoff"],
     ["is not for another namespace", { isOwnNamespace: false }, "foreign"],
     ["is for the quorum set in any namespace", { isOwnNamespace: false, quorumSet: new Set(["b"]) }, "p1"],
     ["needs the quorum set, even for a sibling", { quorumSet: undefined }, "no-quorum-set"],
     ["spares a listed peer", { outbound: crowd(8, { isListed: true }) }, "p2"],
-    ["spares a peer that Core prefers", { outbound: crowd(8, { isPreferred: true }) }, "p2"],
+    ["spares a peer that Core prefers", { outbound: crowd(8, { isSpared: true }) }, "p2"],
     ["spares the quorum set", { quorumSet: new Set(["p1", "p2"]) }, "p3"],
     ["needs an outbound peer", { slots: 0, outbound: [] }, "protected"],
     ["is needless once a slot is free", { outbound: crowd(7) }, "waiting"],
     ["needs a recent refusal", { sinceLast: 15_001 }, "waiting"],
     ["waits for the result of the last drop", { isUnsettled: true }, "waiting"],
-    ["is first left to the smaller node id", { ownId: "c", sinceFirst: 3_999 }, "waiting"],
-    ["falls to the greater node id after 4 s", { ownId: "c", sinceFirst: 4_000 }, "p1"],
+    [
+      "drops the peer that brings the fewest new messages",
+      { contributions: giving({ uniqueRate: 1 }) },
+      "p2",
+    ],
+    ["keeps a second path before an idle peer", { contributions: giving({ duplicateRate: 1 }) }, "p2"],
+    [
+      "never drops the peer that Core depends on",
+      { contributions: giving({ isNeeded: true }), slots: 2, outbound: crowd(2, {}, { isSpared: true }) },
+      "needed",
+    ],
+    ["waits for the counts of messages", { contributions: undefined }, "waiting"],
+    ["needs the counts of messages", { contributions: "unreadable" }, "no-counts"],
+    ["waits for a new connection to bring something", { outbound: crowd(8, { ageSeconds: 0 }) }, "waiting"],
+    ["leaves Core's search for its quorum alone", { lacksQuorum: true }, "searching"],
+    ["spares Core's latest try, even for a member", { lacksQuorum: true, quorumSet: new Set(["b"]) }, "p8"],
+    [
+      "gives other namespaces no second slot",
+      { isOwnNamespace: false, quorumSet: new Set(["b"]), isForeignSlotTaken: true },
+      "foreign-slot",
+    ],
   ];
   for (const [sentence, differing, expected] of cases)
     it(sentence, () => assert.equal(outcome(differing), expected));

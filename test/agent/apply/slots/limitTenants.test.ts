@@ -25,7 +25,12 @@ function planned(
   former: number,
   { spare = 0, namespace = "own", isConnected = true, others = [""] } = {},
 ): string {
-  const dials = Array.from({ length: former }, (): FormerDial => ({ tenants: ["a"], at: 0, isConnected }));
+  const dials = Array.from({ length: former }, (): FormerDial => ({
+    address: "10.9.9.9:11625",
+    tenants: ["a"],
+    at: 0,
+    isConnected,
+  }));
   const shared = targets.map((target, index) => {
     const other = others[index] ?? "";
     return other === "" ? target : { ...target, tenants: [other, ...target.tenants] };

@@ -1,4 +1,4 @@
-import { readRecord } from "../../lib/contract/readFields.ts";
+import { readRecord } from "./readFields.ts";
 
 /**
  * The validators that a Core trusts: `threshold` of the members must agree. A member is a validator's public key or an

@@ -1,0 +1,58 @@
+import type { PeerRefusal, SlotProblems } from "../../../lib/contract/status/AgentStatus.ts";
+import { isWanted, type PeerTarget } from "../identify/PeerTarget.ts";
+import { needsRoom } from "../identify/quorumNeed.ts";
+import { findSlotProblems } from "./findSlotProblems.ts";
+import { decideFollowUp } from "./followUp.ts";
+import { decideGiveBack } from "./giveBack.ts";
+import { leaveRoom } from "./leaveRoom.ts";
+import { limitTargets } from "./limitTargets.ts";
+import { planDrop } from "./planDrop.ts";
+import type { SlotsInput, SlotStep } from "./SlotsInput.ts";
+import { slotUseOf } from "./slotUse.ts";
+import { othersTurnMs } from "./takeTurns.ts";
+
+/** Who gets Core's outbound slots. */
+export interface SlotsDecision {
+  /** The snapshot's targets, with only those planned that may have a slot. */
+  readonly targets: readonly PeerTarget[];
+  /** The peerStrings of planned targets that must not be dialed yet. */
+  readonly held: ReadonlySet<string>;
+  /** The step that changes who has a slot, if one is due. It comes before any dial. */
+  readonly step: SlotStep | undefined;
+  /** Why Core is not connected to peers that answer, by peerString. */
+  readonly refusals: ReadonlyMap<string, PeerRefusal>;
+  /** The most outbound connections that the agent asks for; undefined if Core needs no room. */
+  readonly budget: number | undefined;
+  readonly problems: SlotProblems;
+  /** Milliseconds until the decision may change by itself, or Infinity. */
+  readonly dueIn: number;
+}
+
+/**
+ * Decides who gets Core's outbound slots, and changes nothing. Core's own quorum comes first: a step that mends the
+ * harm of an earlier one precedes a drop, and no dial takes the room that Core needs.
+ */
+export function decideSlots(input: SlotsInput): SlotsDecision {
+  const { history, now, snapshot } = input;
+  const use = slotUseOf(input);
+  const room = leaveRoom(limitTargets(input), use, input);
+  const { targets } = room;
+
+  const missing = targets.filter((target) => isWanted(target) && !target.connection);
+  const waits = missing
+    .map((target) => ({ target, ms: Math.max(othersTurnMs(target, input), history.slots.nextDialAt - now) }))
+    .filter(({ ms }) => ms > 0);
+  const held = new Set([...room.held, ...waits.map(({ target }) => target.peer.peerString)]);
+
+  const giveBack = decideGiveBack(use, input);
+  const drops = planDrop({ ...input, snapshot: { ...snapshot, targets } }, held);
+  return {
+    targets,
+    held,
+    step: decideFollowUp(input) ?? giveBack.step ?? drops.drop,
+    refusals: drops.refusals,
+    budget: needsRoom(snapshot.roster.need) ? use.budget : undefined,
+    problems: findSlotProblems(giveBack.noRoom, input),
+    dueIn: Math.min(room.dueIn, giveBack.dueIn, drops.dueIn, ...waits.map(({ ms }) => ms)),
+  };
+}

@@ -1,0 +1,76 @@
+import type { NoRoom } from "../../../lib/contract/status/AgentStatus.ts";
+import type { CorePeer } from "../../core/CoreApi.ts";
+import { needsRoom } from "../identify/quorumNeed.ts";
+import { lacksQuorum, stallsInMs } from "./lacksQuorum.ts";
+import { dropSettingOf, type SlotsInput, type SlotStep } from "./SlotsInput.ts";
+import type { SlotUse } from "./slotUse.ts";
+
+interface GiveBack {
+  readonly step?: SlotStep;
+  /** Core lacks its quorum and has no room, and the agent can't make any. */
+  readonly noRoom?: NoRoom;
+  /** Milliseconds until this may change, or Infinity. */
+  readonly dueIn: number;
+}
+
+/** After Core's start, the other validators get this long to answer before their silence costs one a connection. */
+const startGraceMs = 15_000;
+
+/** Within `yieldWindowMs`. Core may give the free slot to a validator again, so one is not always enough. */
+export const maxYields = 10;
+
+const yieldWindowMs = 300_000;
+
+/** Between two reconciles while Core may need a slot at any moment. Its own tick is 3 s. */
+const paceMs = 1_000;
+
+/**
+ * True if Core dials nobody, and would without the agent's connections. Within their share these are to blame only while
+ * no peer has called: with all of its slots in use, Core replaces a peer each minute by itself.
+ */
+function isCrowdedOut({ hasInbound, limit, ours, outbound, share }: SlotUse, hadQuorum: boolean): boolean {
+  const isToBlame = ours.length > share || (!hasInbound && hadQuorum);
+  return outbound >= limit && outbound - ours.length < limit && isToBlame;
+}
+
+/** Validators of other namespaces go first and members of the quorum set last, each the youngest first. */
+function pickYield(use: SlotUse, { snapshot }: SlotsInput): SlotStep | undefined {
+  const { core, roster, targets } = snapshot;
+  const candidates = targets.flatMap(({ connection, peer }) => {
+    if (!connection || !use.ours.includes(connection)) return [];
+    const isMember = core.quorum?.members.has(connection.id) === true;
+    const rank = isMember ? 2 : roster.standings.get(peer.peerString)?.isLastResort === false ? 1 : 0;
+    return [{ connection, peer, rank }];
+  });
+  const ageOf = ({ ageSeconds = 0 }: CorePeer): number => ageSeconds;
+  const [first] = candidates.toSorted((a, b) => a.rank - b.rank || ageOf(a.connection) - ageOf(b.connection));
+  return first && { do: "drop", reason: "yield", connection: first.connection, peer: first.peer };
+}
+
+/**
+ * Gives Core a slot back if it lacks its quorum and has no room because of the agent: its inbound peer has left, an
+ * older agent dialed more, or Core has filled its slots with the validators that it remembers. The validator that loses
+ * the connection usually calls back, which raises Core's limit.
+ */
+export function decideGiveBack(use: SlotUse, input: SlotsInput): GiveBack {
+  const { history, now, settings, snapshot } = input;
+  const { core, roster } = snapshot;
+  if (!needsRoom(roster.need) || !core.info.ok) return { dueIn: Infinity };
+  const isStarting = now - history.slots.ableSince < startGraceMs;
+  const yields = history.slots.yieldedAt.filter((at) => now - at < yieldWindowMs);
+  const isUnsettled = isStarting || now < history.slots.nextDialAt;
+  if (!isCrowdedOut(use, history.slots.hadQuorum))
+    return { dueIn: isUnsettled && lacksQuorum(input) ? paceMs : Infinity };
+  if (!lacksQuorum(input)) return { dueIn: Math.max(paceMs, stallsInMs(core.info.value)) };
+  if (isStarting && roster.need === "unknown") return { dueIn: paceMs };
+  const isAllowed = dropSettingOf(settings) === "auto";
+  // The validator that lost the last slot may be about to call.
+  const waitMs = (yields.at(-1) ?? -Infinity) + paceMs - now;
+  if (waitMs > 0) return { dueIn: waitMs };
+  // Within its share, the agent dials the validator again, so more than one try would only make it flap.
+  const hasTries = yields.length < (use.ours.length > use.share ? maxYields : 1);
+  const step = isAllowed && hasTries ? pickYield(use, input) : undefined;
+  if (step) return { step, dueIn: paceMs };
+  const noDrop = isAllowed ? "backoff" : "disabled";
+  return { noRoom: { limit: use.limit, validators: use.ours.length, noDrop }, dueIn: Infinity };
+}

@@ -1,0 +1,45 @@
+import type { MessageSample } from "../messageRates.ts";
+import type { Connection } from "../SlotsInput.ts";
+import { type BackoffNotice, DropBackoff } from "./DropBackoff.ts";
+import { DroppedPeers } from "./DroppedPeers.ts";
+import { Refusals } from "./Refusals.ts";
+
+/**
+ * What the agent has learned about the slots of one run of Core, whose configuration may differ in the next. Times are
+ * in monotonic milliseconds.
+ */
+export class SlotHistory {
+  readonly refusals = new Refusals();
+  readonly droppedPeers = new DroppedPeers();
+  readonly dropBackoff: DropBackoff;
+  /** When this agent first found Core able to take peers. */
+  ableSince = Infinity;
+  /** True once Core has been healthy. */
+  hadQuorum = false;
+  /** When the agent may ask for Core's count of refusals again after a failure. */
+  nextSampleAt = -Infinity;
+  /** The samples that show what each peer gives. The agent takes them only while it may have to make room. */
+  messages: { readonly first: MessageSample; readonly last: MessageSample } | "unreadable" | undefined;
+  /** When the agent gave Core a slot back, the last few times. */
+  yieldedAt: readonly number[] = [];
+  /** Until then, no dial may take the slot that the agent has given back. */
+  nextDialAt = -Infinity;
+  /** The last dropped peer without which ledgers stopped, and the end of the backoff that followed. */
+  undone: (Connection & { readonly until: number }) | undefined;
+
+  constructor(onBackoff: (notice: BackoffNotice) => void) {
+    this.dropBackoff = new DropBackoff(onBackoff);
+  }
+}
+
+/** The history without the means to change it. */
+export interface ReadonlySlotHistory extends Readonly<
+  Omit<SlotHistory, "dropBackoff" | "droppedPeers" | "refusals">
+> {
+  readonly refusals: Pick<Refusals, "get" | "hasBeenFull" | "mostOutbound">;
+  readonly droppedPeers: Pick<DroppedPeers, "recent" | "isSpared" | "isWaiting">;
+  readonly dropBackoff: Pick<
+    DropBackoff,
+    "of" | "isForeignPaused" | "isUndecided" | "isWaiting" | "isFollowing"
+  >;
+}

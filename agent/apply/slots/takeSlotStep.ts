@@ -1,0 +1,130 @@
+import { type DropReason, dropReasons } from "../../../lib/contract/status/statusCodes.ts";
+import { isOutbound } from "../../core/CoreApi.ts";
+import type { ActOptions } from "../act/ActOptions.ts";
+import { dialPeer } from "../act/dialPeer.ts";
+import type { CoreHistory } from "../history/CoreHistory.ts";
+import { validatorKey } from "../identify/PeerTarget.ts";
+import { dialAddressOf } from "../plan/nextDialAddress.ts";
+import type { Snapshot } from "../Snapshot.ts";
+import { maxYields } from "./giveBack.ts";
+import { lacksQuorum } from "./lacksQuorum.ts";
+import { sampleSlots } from "./observeSlots.ts";
+import { type Connection, isOwnNamespace, type RoomDrop, type SlotStep, type Undo } from "./SlotsInput.ts";
+
+interface StepContext {
+  readonly snapshot: Snapshot;
+  readonly options: ActOptions;
+  readonly history: CoreHistory;
+  readonly signal: AbortSignal;
+}
+
+/** Between two drops of one node id as dead. Other tenants can fake a move. */
+const deadPauseMs = { own: 30_000, foreign: 1_800_000 };
+
+/**
+ * For which the agent dials nobody after it has given a slot back. Core retries a peer within 20 s of its first failure
+ * (computeBackoff in src/overlay/PeerManager.cpp, v27.1.0); a restored peer only needs its handshake.
+ */
+const restraintMs = { yield: 30_000, undo: 3_000 };
+
+/** Resolves with true if Core dropped the connection. */
+async function requestDrop(
+  { address, id }: Connection,
+  reason: DropReason,
+  validator: string,
+  { history, options: { core, log, metrics }, signal }: StepContext,
+): Promise<boolean> {
+  const result = await core.dropPeer(id, signal);
+  const fields = { reason, nodeId: id, address, peer: validator };
+  if (!result.ok) {
+    log.warn(
+      { event: "core.drop.failed", ...fields },
+      `could not ask Core to drop ${address}: ${result.detail}`,
+    );
+    return false;
+  }
+  history.dropCounts[reason] += 1;
+  metrics.dropped(reason);
+  log.info(
+    { event: "core.drop", ...fields },
+    `dropped the connection with ${address}: ${dropReasons[reason]} (${validator})`,
+  );
+  return true;
+}
+
+function dialOutside({ address }: Connection, { history, options, signal }: StepContext): Promise<void> {
+  return dialPeer(dialAddressOf(address, { tenants: [] }), options, history, signal);
+}
+
+async function makeRoom({ bystanders, connection, target }: RoomDrop, context: StepContext): Promise<void> {
+  const { history, options, signal, snapshot } = context;
+  const { dropBackoff, droppedPeers, refusals } = history.slots;
+  const { answer, peer } = target;
+  const validator = validatorKey(peer);
+  const before = await sampleSlots(snapshot.core.connections, options, history, signal);
+  const isDropped = await requestDrop(connection, "room", validator, context);
+  const at = options.clock.monotonic();
+  if (!isDropped || !answer) return dropBackoff.failed(validator, at);
+
+  const { address, id } = answer;
+  const isForeign = peer.nodeType !== "External" && !isOwnNamespace(peer, options.settings);
+  dropBackoff.dropped({ validator, id, address, droppedId: connection.id, at }, isForeign);
+  const slots = snapshot.core.connections.filter(isOutbound).length;
+  const hadQuorum = !lacksQuorum({ snapshot, wallTime: options.clock.now() });
+  droppedPeers.dropped({ connection, validator, validatorId: id, slots, bystanders, hadQuorum, at });
+  if (before) refusals.dialed(peer.peerString, { ...before, outbound: before.outbound - 1 });
+  // Dial at once: within 3 s, Core gives the slot to another peer (OverlayManagerImpl::tick).
+  return dialPeer(dialAddressOf(address, target), options, history, signal);
+}
+
+async function undoDrop(
+  { droppedId, restored, taken, validator, why }: Undo,
+  context: StepContext,
+): Promise<void> {
+  const { clock, events, log } = context.options;
+  const { slots } = context.history;
+  if (taken) await requestDrop(taken, "undo", validator, context);
+  await dialOutside(restored, context);
+  const now = clock.monotonic();
+  slots.droppedPeers.forget(droppedId);
+  slots.droppedPeers.spare(restored.id);
+  slots.nextDialAt = Math.max(slots.nextDialAt, now + restraintMs.undo);
+  if (why === "evicted") return;
+  slots.undone = { ...restored, until: slots.dropBackoff.undone(validator, now).until };
+  const note = `Core closed no ledger after ${restored.address} lost its slot to ${validator}, so the agent gave the slot back; add ${restored.id} to PREFERRED_PEER_KEYS, or raise TARGET_PEER_CONNECTIONS`;
+  log.warn(
+    { event: "core.drop.undone", nodeId: restored.id, address: restored.address, peer: validator },
+    note,
+  );
+  events?.record({ type: "Warning", reason: "DropUndone", action: "Drop", note });
+}
+
+/** Sends Core the commands of a step that changes who has a slot, and records them in the history. */
+export async function takeSlotStep(step: SlotStep, context: StepContext): Promise<void> {
+  const { history, options, snapshot } = context;
+  if (step.do === "undo") return undoDrop(step, context);
+  if (step.do === "offer") {
+    history.slots.droppedPeers.offered(
+      step.connection.id,
+      snapshot.core.connections.filter(isOutbound).length,
+    );
+    return dialOutside(step.connection, context);
+  }
+  if (step.reason === "room") return makeRoom(step, context);
+
+  const { connection, peer, reason } = step;
+  await requestDrop(connection, reason, validatorKey(peer), context);
+  const now = options.clock.monotonic();
+  const { nextDeadDropAt, slots } = history;
+  if (reason === "yield") {
+    slots.yieldedAt = [...slots.yieldedAt, now].slice(-maxYields);
+    slots.nextDialAt = now + restraintMs.yield;
+    return undefined;
+  }
+  for (const [id, at] of nextDeadDropAt) if (at <= now) nextDeadDropAt.delete(id);
+  nextDeadDropAt.set(
+    connection.id,
+    now + deadPauseMs[isOwnNamespace(peer, options.settings) ? "own" : "foreign"],
+  );
+  return undefined;
+}

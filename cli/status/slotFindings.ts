@@ -1,0 +1,57 @@
+/** Cores whose way to a quorum outside the list is blocked or thin, as their agents report it. */
+import { annotations } from "../../lib/contract/names.ts";
+import { readFields } from "../../lib/contract/readFields.ts";
+import type { SlotProblems } from "../../lib/contract/status/AgentStatus.ts";
+import { describeNoRoom } from "../../lib/contract/status/describeNoRoom.ts";
+import type { Finding } from "../Finding.ts";
+import { text } from "./boundedText.ts";
+
+/** Reads these fields from `apply` of an agent's `/status`. */
+export function readSlotProblems({
+  noOutsidePeer,
+  noRoom,
+  undoneDrop,
+}: Readonly<Record<string, unknown>>): SlotProblems {
+  const { limit, noDrop, validators } = readFields(noRoom);
+  const { address, nodeId, retryInSeconds } = readFields(undoneDrop);
+  return {
+    ...(typeof limit === "number" && {
+      noRoom: {
+        limit,
+        validators: Number(validators) || 0,
+        noDrop: noDrop === "disabled" ? noDrop : "backoff",
+      },
+    }),
+    ...(typeof retryInSeconds === "number" && {
+      undoneDrop: { address: text(address), nodeId: text(nodeId), retryInSeconds },
+    }),
+    ...(noOutsidePeer === true && { noOutsidePeer }),
+  };
+}
+
+const preferOutside =
+  "add the address of a peer outside the cluster to Core's PREFERRED_PEERS, which it dials whatever its limit";
+
+export function slotFindings(
+  pod: string,
+  { noOutsidePeer, noRoom, undoneDrop }: SlotProblems,
+): readonly Finding[] {
+  const findings: Finding[] = [];
+  if (noRoom) {
+    const allow = `set agent.dropPeers or the annotation ${annotations.dropPeers} to auto, or `;
+    const action = `${noRoom.noDrop === "disabled" ? allow : ""}${preferOutside}; then restart the pod`;
+    const detail = `${pod}: ${describeNoRoom(noRoom)}`;
+    findings.push({ severity: "problem", code: "core-has-no-room", detail, pod, action });
+  }
+  if (undoneDrop) {
+    const { address, nodeId, retryInSeconds } = undoneDrop;
+    const detail = `${pod}: ledgers stopped after the agent dropped ${address}, so it connected that peer again, and makes no room for ${Math.ceil(retryInSeconds / 60)} min`;
+    const action = `add ${nodeId} to Core's PREFERRED_PEER_KEYS, or raise TARGET_PEER_CONNECTIONS`;
+    findings.push({ severity: "warning", code: "drop-undone", detail, pod, action });
+  }
+  if (noOutsidePeer) {
+    const detail = `${pod}: Core's quorum set has validators that are not listed, and it hears them only through listed ones`;
+    findings.push({ severity: "note", code: "quorum-through-siblings", detail, pod, action: preferOutside });
+  }
+  return findings;
+}

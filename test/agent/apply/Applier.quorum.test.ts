@@ -1,0 +1,329 @@
+import assert from "node:assert/strict";
+import { afterEach, describe, it } from "node:test";
+import type { Peer } from "../../../lib/contract/Peer.ts";
+import { CoreModel, type CoreModelOptions } from "../../lab/fake-core/CoreModel.ts";
+import { makeValidator } from "../../lab/fixtures/makeValidator.ts";
+import { ApplierScene, type ApplierSceneOptions } from "../../lab/scenes/ApplierScene.ts";
+
+const minute = 60_000;
+
+let scene: ApplierScene;
+
+afterEach(() => scene.end());
+
+const needing = (...members: string[]) => ({ quorumSet: { threshold: members.length, members } });
+const outsideAt = (index: number) => `198.18.0.${index}:11625`;
+const tenants = (count: number) =>
+  Array.from({ length: count }, (_, index) => makeValidator(20 + index, { namespace: "tenant" }));
+
+const outbound = () =>
+  scene.network
+    .connectionsOf(scene.core)
+    .flatMap(({ direction, other }) => (direction === "outbound" ? other.key : []))
+    .toSorted();
+const ours = () => outbound().filter((key) => /^v\d/.test(key));
+const dropped = () => scene.core.drops.map(({ connection }) => connection.other.key);
+
+function startOutside(name: string, index: number, options: Partial<CoreModelOptions>): CoreModel {
+  const { clock, core, network } = scene;
+  const common = { clock, network, passphrase: core.passphrase, passive: true };
+  const started = new CoreModel({ ...common, name, address: outsideAt(index), ...options });
+  started.start();
+  return started;
+}
+
+/** Advances the time, and returns the longest gap between two ledgers of the agent's Core in seconds. */
+async function longestGap(milliseconds: number): Promise<number> {
+  let [ledger, gap, longest] = [scene.core.ledger, 0, 0];
+  for (let passed = 0; passed < milliseconds; passed += 500) {
+    await scene.clock.advance(500);
+    gap = scene.core.ledger > ledger ? 0 : gap + 0.5;
+    ledger = scene.core.ledger;
+    longest = Math.max(longest, gap);
+  }
+  return longest;
+}
+
+/** v1 needs `top`, which it has in KNOWN_PEERS. The listed validators never call, and have quorums of their own. */
+function besideOthers(listed: readonly Peer[], setting = "auto", source = "view"): CoreModel {
+  const core = { knownPeers: [outsideAt(1)], ...needing("v1", "top") };
+  scene = new ApplierScene({ validators: 1, environment: { DROP_PEERS: setting }, core });
+  for (const peer of listed) scene.join(peer, { passive: true, ...needing(peer.name) });
+  if (source === "view") scene.publish([makeValidator(1), ...listed]);
+  else scene.mount([makeValidator(1), ...listed]);
+  return startOutside("top", 1, needing("top"));
+}
+
+describe("an agent whose Core needs a validator that is not listed", () => {
+  const siblings = [2, 3, 4].map((index) => makeValidator(index));
+  const fleets = [
+    ["three validators of another namespace", tenants(3)],
+    ["eight validators of another namespace", tenants(8)],
+    ["three siblings", siblings],
+  ] as const;
+  for (const setting of ["auto", "dead", "never"])
+    for (const [what, listed] of fleets)
+      it(`lets Core reach it in its first tick beside ${what}, and again after its restart (${setting})`, async () => {
+        const top = besideOthers(listed, setting);
+        scene.run().core.start();
+        await scene.clock.advance(3_000);
+        assert.ok(outbound().includes("top"));
+        await scene.clock.advance(minute);
+        assert.equal(ours().length, 2);
+        top.stop();
+        await scene.clock.advance(1_000);
+        top.start();
+        await scene.clock.advance(30_000);
+        assert.equal(scene.status().core.verdict, "healthy");
+      });
+
+  it("follows the same rule with the mounted list", async () => {
+    besideOthers(siblings, "auto", "file");
+    scene.run().core.start();
+    await scene.clock.advance(minute);
+    assert.deepEqual([scene.selection.status().source, ours().length], ["file", 2]);
+  });
+
+  it("reports none of the validators beyond its budget as missing", async () => {
+    besideOthers(tenants(8));
+    scene.run().core.start();
+    await scene.clock.advance(5 * minute);
+    assert.deepEqual(new Set(Object.values(scene.states())), new Set(["connected", "not-planned"]));
+    assert.deepEqual([scene.isConfirmed(), scene.status().dialBudget], [true, 2]);
+    assert.deepEqual(scene.log.about("peers.unconfirmed"), []);
+  });
+
+  it("takes half of the slots once a peer has called, siblings before other namespaces", async () => {
+    besideOthers([...tenants(30), ...siblings]);
+    scene.run().core.start();
+    scene.network.connect(startOutside("caller", 2, needing("nobody")), scene.core.address);
+    await scene.clock.advance(minute);
+    assert.deepEqual([ours().length, ours().filter((key) => key.length === 2)], [4, ["v2", "v3", "v4"]]);
+  });
+
+  it("gives the siblings of a starting Core a moment to call", async () => {
+    besideOthers(siblings);
+    scene.run().core.start();
+    await scene.clock.advance(2_500);
+    assert.equal(ours().length, 1);
+  });
+
+  it("calls a sibling within two seconds of its start, however many dials have failed", async () => {
+    const sibling = makeValidator(2);
+    besideOthers([sibling]);
+    scene.other(2).stop();
+    scene.run().core.start();
+    await scene.clock.advance(70_000);
+    scene.other(2).start();
+    await scene.clock.advance(2_000);
+    assert.deepEqual(ours(), ["v2"]);
+  });
+
+  it("keeps no slot for a second sibling that is down", async () => {
+    besideOthers([...siblings, makeValidator(5)]);
+    for (const index of [2, 3, 4]) scene.other(index).stop();
+    scene.run().core.start();
+    await scene.clock.advance(minute);
+    assert.deepEqual(ours(), ["v5"]);
+  });
+
+  it("does not take another namespace's word that the quorum is all listed", async () => {
+    const [liar = makeValidator(20), ...rest] = tenants(8);
+    besideOthers([liar, ...rest]);
+    scene.join(liar, { key: "top", passive: true, inboundSlots: 0 });
+    scene.run().core.start();
+    await scene.clock.advance(minute);
+    assert.ok(ours().length <= 2, ours().join());
+  });
+
+  /** An older agent has dialed three validators, and `top` restarts. */
+  async function loseQuorum(setting: string): Promise<void> {
+    const listed = [...siblings.slice(0, 2), ...tenants(1)];
+    const top = besideOthers(listed, setting);
+    scene.core.start();
+    await scene.clock.advance(10_000);
+    for (const { peerString } of listed) scene.network.connect(scene.core, peerString);
+    await scene.run().clock.advance(minute);
+    assert.deepEqual(dropped(), []);
+    top.stop();
+    top.start();
+  }
+
+  it("gives a slot back once Core has lost its quorum, that of another namespace first", async () => {
+    await loseQuorum("auto");
+    assert.ok((await longestGap(minute)) < 30);
+    assert.deepEqual([dropped()[0], scene.status().core.verdict], ["v20", "healthy"]);
+    assert.equal(scene.status().drops?.yield, dropped().length);
+  });
+
+  it("reports that Core has no room if it may not drop", async () => {
+    await loseQuorum("dead");
+    await scene.clock.advance(30_000);
+    assert.deepEqual(
+      [dropped(), scene.status().noRoom],
+      [[], { limit: 3, validators: 3, noDrop: "disabled" }],
+    );
+    assert.equal(scene.log.about("peers.no-room").length, 1);
+  });
+
+  it("says when Core hears that validator only through a sibling", async () => {
+    const top = besideOthers([makeValidator(2)]);
+    const sibling = scene.join(makeValidator(2), { passive: true, ...needing("v2", "top") });
+    scene.network.connect(sibling, top.address);
+    scene.core.database.bans.add("top");
+    scene.run().core.start();
+    await scene.clock.advance(minute);
+    assert.equal(scene.status().noOutsidePeer, true);
+    scene.core.database.bans.clear();
+    scene.network.connect(scene.core, top.address);
+    await scene.clock.advance(minute);
+    assert.equal(scene.status().noOutsidePeer, undefined);
+  });
+});
+
+describe("an agent whose Core's quorum is all listed", () => {
+  it("dials eight validators in its first second, and asks none of them again", async () => {
+    scene = new ApplierScene({ validators: 9 });
+    scene.core.start();
+    await scene.publish().run().clock.advance(1_100);
+    assert.deepEqual([ours().length, scene.status().dialBudget], [8, undefined]);
+    const asked = scene.probe.asked.length;
+    await scene.clock.advance(30 * minute);
+    assert.equal(scene.probe.asked.length, asked);
+  });
+});
+
+describe("an agent that makes room beside the relay of Core's quorum", () => {
+  interface Slots extends Pick<ApplierSceneOptions, "wrap"> {
+    /** The outside peers, oldest first. Those with `relay` in their name pass on the votes of `top`. */
+    readonly names: readonly string[];
+    readonly preferredKeys?: readonly string[];
+    readonly waitMs?: number;
+  }
+
+  async function fillSlots({ names, preferredKeys = [], waitMs = 20_000, wrap }: Slots): Promise<CoreModel> {
+    const core = { outboundSlots: names.length, preferredKeys, passive: true, ...needing("v1", "top") };
+    scene = new ApplierScene({
+      validators: 2,
+      environment: { DROP_PEERS: "auto" },
+      core,
+      ...(wrap && { wrap }),
+    });
+    scene.join(makeValidator(2), { passive: true, ...needing("v2", "top") });
+    const top = startOutside("top", 100, needing("top"));
+    scene.core.start();
+    for (const [index, name] of names.entries()) {
+      const peer = startOutside(name, index + 1, needing(name.includes("relay") ? "top" : "nobody"));
+      if (name.includes("relay")) scene.network.connect(peer, top.address);
+      scene.network.connect(scene.core, peer.address);
+      await scene.clock.advance(2_000);
+    }
+    await scene
+      .publish([makeValidator(1)])
+      .run()
+      .clock.advance(waitMs);
+    return top;
+  }
+
+  for (const waitMs of [20_000, 10 * minute])
+    it(`drops an idle peer and not the younger relay, ${waitMs / 1_000} s after they connected`, async () => {
+      await fillSlots({ names: ["idle-1", "idle-2", "relay"], waitMs });
+      scene.publish();
+      assert.ok((await longestGap(minute)) <= 5);
+      assert.deepEqual([dropped(), outbound()], [["idle-2"], ["idle-1", "relay", "v2"]]);
+    });
+
+  // Core evicts the first peer, in the order of keys, that it does not prefer.
+  const evictions = [
+    ["an idle peer", ["idle", "relay", "preferred"]],
+    ["the relay", ["x-idle", "relay", "preferred"]],
+    ["the sibling", ["x-idle", "x-relay", "preferred"]],
+  ] as const;
+  for (const [whom, names] of evictions)
+    it(`brings back a peer that Core prefers by key, although Core evicts ${whom} for it`, async () => {
+      await fillSlots({ names, preferredKeys: ["preferred"] });
+      scene.publish();
+      assert.ok((await longestGap(2 * minute)) <= 10);
+      assert.deepEqual(outbound(), ["preferred", names[1], "v2"].toSorted());
+      assert.equal(dropped().filter((key) => key === "preferred").length, 1);
+    });
+
+  it("undoes a drop after which ledgers stop, backs off, and says so", async () => {
+    // The counts of messages mislead the agent: all peers look idle.
+    const wrap: Slots["wrap"] = (core) => ({
+      messageCounts: async (signal) => {
+        const result = await core.messageCounts(signal);
+        if (!result.ok) return result;
+        return {
+          ok: true,
+          value: new Map([...result.value.keys()].map((id) => [id, { unique: 0, duplicate: 0 }])),
+        };
+      },
+    });
+    await fillSlots({ names: ["idle-1", "idle-2", "relay"], wrap });
+    scene.publish();
+    assert.ok((await longestGap(10 * minute)) <= 15);
+    assert.deepEqual(
+      [dropped(), outbound()],
+      [
+        ["relay", "v2"],
+        ["idle-1", "idle-2", "relay"],
+      ],
+    );
+    assert.deepEqual(
+      [scene.status().undoneDrop?.nodeId, scene.status().peers[0]?.refusal?.noDrop],
+      ["relay", "backoff"],
+    );
+    assert.equal(scene.log.about("core.drop.undone").length, 1);
+    assert.deepEqual(
+      scene.events.map(({ reason }) => reason),
+      ["DropUndone"],
+    );
+  });
+
+  it("leaves the slots of a Core that is out of sync to its own search", async () => {
+    const top = await fillSlots({ names: ["idle-1", "idle-2", "relay"] });
+    top.stop();
+    await scene.clock.advance(20_000);
+    await scene.publish().clock.advance(5 * minute);
+    assert.deepEqual([dropped(), scene.status().peers[0]?.refusal?.noDrop], [[], "searching"]);
+  });
+});
+
+describe("an agent whose Core refuses members of its quorum set", () => {
+  async function refuse(listed: readonly Peer[], key: string): Promise<void> {
+    const members = [key, ...listed.map(({ name }) => name)];
+    const core = {
+      key,
+      outboundSlots: 8,
+      passive: true,
+      quorumSet: { threshold: 1, members: ["v1", ...members.slice(1)] },
+    };
+    scene = new ApplierScene({ validators: 1, environment: { DROP_PEERS: "auto" }, core });
+    for (const peer of listed) scene.join(peer, { passive: true });
+    scene.core.start();
+    for (let index = 1; index <= 8; index += 1)
+      scene.network.connect(scene.core, startOutside(`idle-${index}`, index, needing("nobody")).address);
+    await scene.clock.advance(10_000);
+    scene.publish([makeValidator(1), ...listed]).run();
+  }
+
+  it("gives other namespaces one slot, although each of their pods passes for a member", async () => {
+    await refuse(tenants(4), "v1");
+    await scene.clock.advance(2 * 60 * minute);
+    assert.deepEqual([dropped().length, ours().length], [1, 1]);
+    assert.ok(scene.status().peers.some(({ refusal }) => refusal?.noDrop === "foreign-slot"));
+  });
+
+  it("leaves four seconds without a dial to the side with the smaller node id", async () => {
+    await refuse([makeValidator(2)], "v9");
+    await scene.clock.advance(minute);
+    const times = scene.dials().map(({ at }) => at);
+    const pauses = times.slice(1).map((at, index) => at - (times[index] ?? 0));
+    assert.ok(
+      pauses.some((pause) => pause >= 3_900),
+      pauses.join(),
+    );
+    assert.deepEqual(ours(), ["v2"]);
+  });
+});
