@@ -15,7 +15,12 @@ const sections: Readonly<Record<string, readonly FindingCode[]>> = {
   ],
   stellarpeerparametermissing: ["policy-not-bound", "policy-parameter-missing", "policy-type-warning"],
   "two-releases-side-by-side": ["several-installations", "installed-already"],
-  "a-pod-gets-its-agent-with-a-warning": ["annotation-ignored", "health-port-shared", "mesh-not-excluded"],
+  "a-pod-gets-its-agent-with-a-warning": [
+    "annotation-ignored",
+    "limit-ignored",
+    "health-port-shared",
+    "mesh-not-excluded",
+  ],
   "the-agent-does-not-run": ["agent-not-running"],
   "an-agent-cant-be-asked": ["agent-unreachable", "agent-status-invalid", "not-visible"],
   "an-agent-differs-from-the-list": ["agent-differs"],

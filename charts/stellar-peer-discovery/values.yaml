@@ -151,7 +151,7 @@ agent:
     limits:
       # The agent's CPU limit, such as 200m. It is set only if all other containers of the pod have one.
       cpu: 100m
-      # The agent's memory limit, from 16Mi to 32Gi. Above it the agent restarts, and Core runs on.
+      # The agent's memory limit, at least 16Mi. Above it the agent restarts, and Core runs on.
       memory: 128Mi
       # The agent's limit for ephemeral storage, such as 256Mi. Its logs count toward it. It is set only if all other
       # containers of the pod have one.

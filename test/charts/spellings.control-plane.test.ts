@@ -68,7 +68,7 @@ describe("values as people type them", { skip: control.skip }, () => {
     [
       "amounts with a wrong unit",
       resources("requests: {cpu: 100, memory: 64m}, limits: {cpu: 200, memory: 128m}"),
-      "",
+      resources("limits: {cpu: 200}"),
     ],
     [
       "a wrong unit beside a small limit",
@@ -81,13 +81,19 @@ describe("values as people type them", { skip: control.skip }, () => {
     });
 
   it("the notes warn of a replaced amount, and of a tag that YAML may have changed", async () => {
-    const values = `${resources("limits: {cpu: 200}")}\nimage: {tag: 1.10}`;
+    const values = `${resources("requests: {memory: 200}")}\nimage: {tag: 1.10}`;
     const notes = await helmWith(values, ["install", "--dry-run=client"]);
     assert.match(
       notes,
-      /WARNING: agent.resources.limits.cpu is "200".*did you mean 200m\? The agent gets 100m/,
+      /WARNING: agent.resources.requests.memory is "200".*did you mean 200Mi\? The agent gets 64Mi/,
     );
     assert.match(notes, /WARNING: image.tag is the number 1.1\..*quote it/);
+  });
+
+  it("high limits reach the webhook", async () => {
+    const text = await helmWith(resources("limits: {cpu: 8, memory: 64Gi}"));
+    assert.match(text, /AGENT_CPU_LIMIT\s+value: "8"/);
+    assert.match(text, /AGENT_MEMORY_LIMIT\s+value: "64Gi"/);
   });
 
   it("a limit for ephemeral storage reaches the webhook", async () => {

@@ -34,6 +34,28 @@ function findPort(containers: readonly Pick<PodContainer, "ports">[], name: stri
   return typeof found?.containerPort === "number" ? port().parse(String(found.containerPort)) : undefined;
 }
 
+/** For each of Core's ports, the other one and the annotation that sets that. */
+export const otherPort = {
+  http: { other: "peer", annotation: annotations.corePeerPort },
+  peer: { other: "http", annotation: annotations.coreHttpPort },
+} as const;
+
+/**
+ * Whether the pod declares Core's standard port, and not as Core's other port. That is better evidence than the names
+ * `http` and `peer`, which any program may use.
+ */
+function declaresStandard(pod: PodWithPorts, which: "http" | "peer"): boolean {
+  const { other, annotation } = otherPort[which];
+  const otherNames: readonly unknown[] = [portNames.chart[other], portNames.validator[other]];
+  if (pod.metadata?.annotations?.[annotation]?.trim() === String(standardPorts[which])) return false;
+  return (pod.spec?.containers ?? [])
+    .flatMap(({ ports }) => ports ?? [])
+    .some(
+      ({ name, containerPort, protocol }) =>
+        containerPort === standardPorts[which] && (protocol ?? "TCP") === "TCP" && !otherNames.includes(name),
+    );
+}
+
 function declaredPorts(pod: PodWithPorts): Record<"http" | "peer", number | undefined> {
   const { chart, validator } = portNames;
   const containers = pod.spec?.containers ?? [];
@@ -41,7 +63,9 @@ function declaredPorts(pod: PodWithPorts): Record<"http" | "peer", number | unde
     ? containers.filter((container) => findPort([container], validator.peer) !== undefined)
     : [];
   const find = (which: "http" | "peer"): number | undefined => {
-    const found = findPort(containers, chart[which]) ?? findPort(withPeer, validator[which]);
+    const found =
+      findPort(containers, chart[which]) ??
+      (declaresStandard(pod, which) ? undefined : findPort(withPeer, validator[which]));
     return found === standardPorts[which] ? undefined : found;
   };
   return { http: find("http"), peer: find("peer") };

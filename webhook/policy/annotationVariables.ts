@@ -1,8 +1,8 @@
 import { annotations, labels, prefix } from "../../lib/contract/names.ts";
 import { candidateKind } from "../inject/agentOptions.ts";
-import { portNames, standardPorts } from "../inject/corePorts.ts";
+import { otherPort, portNames, standardPorts } from "../inject/corePorts.ts";
 import { injectionVariables } from "../inject/injectionSettings.ts";
-import { saneAmounts, type SaneAmounts } from "../inject/resources/saneAmounts.ts";
+import { mostReserved, saneAmounts, type SaneAmounts } from "../inject/resources/saneAmounts.ts";
 import { settingsByVariable } from "../../lib/contract/settings/readSettings.ts";
 import { type PolicyVariable, quote } from "./CelTemplate.ts";
 import { policySettings } from "./policySettings.ts";
@@ -22,7 +22,12 @@ export const amountAnnotations: readonly (readonly [string, SaneAmounts])[] = [
 const list = (names: readonly string[]): string => `[${names.map(quote).join(", ")}]`;
 
 export const isSane = (value: string, { least, most }: SaneAmounts): string =>
-  `!quantity(${value}).isLessThan(quantity('${least}')) && !quantity(${value}).isGreaterThan(quantity('${most}'))`;
+  `!quantity(${value}).isLessThan(quantity('${least}'))` +
+  (most === undefined ? "" : ` && !quantity(${value}).isGreaterThan(quantity('${most}'))`);
+
+/** What `isReservable` does, for the pod's QoS class. */
+export const keepsLimit = (value: string, resource: keyof typeof mostReserved): string =>
+  `(variables.quality != 'Guaranteed' || !quantity(${value}).isGreaterThan(quantity('${mostReserved[resource]}')))`;
 
 const words = list([annotations.reload, annotations.dropPeers, annotations.logLevel, annotations.candidate]);
 
@@ -59,8 +64,17 @@ const findPort = (containers: string, name: string): string =>
   `(${containers}.map(c, c.?ports.orValue([]).filter(p, p.?name.orValue('') == ${quote(name)} && ` +
   "p.?protocol.orValue('TCP') == 'TCP')).filter(found, size(found) > 0).map(found, string(found[0].containerPort)) + [''])[0]";
 
+function declaresStandard(which: "http" | "peer"): string {
+  const { other, annotation } = otherPort[which];
+  return (
+    `${annotated(annotation)}.orValue('') != '${standardPorts[which]}' && ` +
+    `object.spec.containers.exists(c, c.?ports.orValue([]).exists(p, p.containerPort == ${standardPorts[which]} && ` +
+    `p.?protocol.orValue('TCP') == 'TCP' && !(p.?name.orValue('') in ${list([portNames.chart[other], portNames.validator[other]])})))`
+  );
+}
+
 const declaredPort = (which: "http" | "peer"): string =>
-  `([${findPort("object.spec.containers", portNames.chart[which])}, ${findPort("variables.withPeerPort", portNames.validator[which])}]` +
+  `([${findPort("object.spec.containers", portNames.chart[which])}, ${declaresStandard(which)} ? '' : ${findPort("variables.withPeerPort", portNames.validator[which])}]` +
   `.filter(port, port != '') + ['']).map(port, port == '${standardPorts[which]}' ? '' : port)[0]`;
 
 /** What `corePortsOf` does, given the expressions for the default ports. */

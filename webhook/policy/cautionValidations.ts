@@ -1,7 +1,13 @@
+import { annotations } from "../../lib/contract/names.ts";
 import { corePortVariable, healthPortAdvice } from "../inject/cautions.ts";
 import { meshConsequence, meshExclusions, portRange } from "../inject/meshExclusions.ts";
-import { describeSane, numberAndUnit, slipConsequence } from "../inject/resources/saneAmounts.ts";
-import { amountAnnotations, isSane } from "./annotationVariables.ts";
+import {
+  describeSane,
+  describeUnreservable,
+  numberAndUnit,
+  slipConsequence,
+} from "../inject/resources/saneAmounts.ts";
+import { amountAnnotations, annotated, isSane, keepsLimit } from "./annotationVariables.ts";
 import { quote } from "./CelTemplate.ts";
 
 export interface PolicyValidation {
@@ -33,6 +39,20 @@ const slips = amountAnnotations.map(([name, sane]) => {
   );
 });
 
+const ignoredLimits = (
+  [
+    ["cpu", `${annotated(annotations.agentCpuRequest)}.orValue(variables.cpuLimit)`],
+    ["memory", "variables.memoryLimit"],
+  ] as const
+).map(([resource, limit]) =>
+  caution(
+    `!${keepsLimit(limit, resource)} && !variables.sharesPodResources`,
+    quote(`the peer agent's ${resource} limit is `),
+    `string(${limit})`,
+    quote(describeUnreservable(resource)),
+  ),
+);
+
 const sharing =
   "object.spec.containers.map(c, c.?env.orValue([]).filter(e, e.?value.orValue('') == variables.healthPort && " +
   `e.name.matches(${quote(corePortVariable)}))).filter(found, size(found) > 0)`;
@@ -57,4 +77,9 @@ const meshes = meshExclusions.map(({ proxy, inbound, outbound }) =>
 );
 
 /** What `findCautions` finds, in the same words. */
-export const cautionValidations: readonly PolicyValidation[] = [...slips, sharedPort, ...meshes];
+export const cautionValidations: readonly PolicyValidation[] = [
+  ...slips,
+  ...ignoredLimits,
+  sharedPort,
+  ...meshes,
+];

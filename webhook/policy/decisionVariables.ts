@@ -2,6 +2,7 @@ import { annotations, labels, names } from "../../lib/contract/names.ts";
 import { healthPortAdvice } from "../inject/cautions.ts";
 import { type SkipReason, skipReasons } from "../inject/InjectionDecision.ts";
 import { type InjectionSettings, parseInjectionSettings } from "../inject/injectionSettings.ts";
+import { defaultLimits } from "../inject/resources/resourceCandidates.ts";
 import {
   amountAnnotations,
   annotated,
@@ -9,6 +10,7 @@ import {
   corePortVariables,
   invalidAnnotations,
   isValidator,
+  keepsLimit,
 } from "./annotationVariables.ts";
 import { type PolicyVariable, quote } from "./CelTemplate.ts";
 import { policySettings } from "./policySettings.ts";
@@ -36,6 +38,7 @@ function settingVariables(): readonly PolicyVariable[] {
       const setting = parameter(name, key);
       return { name, expression: annotation ? `${annotated(annotation)}.orValue(${setting})` : setting };
     }),
+    { name: "memoryLimitSetting", expression: parameter("memoryLimit", others.memoryLimit.key) },
     ...corePortVariables(
       parameter("coreHttpPort", coreHttpPort.key),
       parameter("corePeerPort", corePeerPort.key),
@@ -91,9 +94,17 @@ const resources: readonly PolicyVariable[] = [
       "'Limited' : variables.quality))].orValue('')",
   },
   {
+    name: "keptMemoryLimit",
+    expression: `${keepsLimit("variables.memoryLimitSetting", "memory")} ? variables.memoryLimitSetting : ${larger(quote(defaultLimits.memory), "variables.memoryRequest")}`,
+  },
+  {
+    name: "keptCpuLimit",
+    expression: `${keepsLimit("variables.cpuLimit", "cpu")} ? variables.cpuLimit : ${quote(defaultLimits.cpu)}`,
+  },
+  {
     name: "agentMemoryLimit",
-    expression: `${annotated(annotations.agentMemoryLimit)}.hasValue() ? variables.memoryLimit : ${larger(
-      "variables.memoryLimit",
+    expression: `${annotated(annotations.agentMemoryLimit)}.hasValue() && ${keepsLimit("variables.memoryLimit", "memory")} ? variables.memoryLimit : ${larger(
+      "variables.keptMemoryLimit",
       `${annotated(annotations.agentMemoryRequest)}.orValue('0')`,
     )}`,
   },
@@ -103,7 +114,7 @@ const resources: readonly PolicyVariable[] = [
   },
   {
     name: "agentCpuLimit",
-    expression: `variables.quality == 'Guaranteed' && ${annotated(annotations.agentCpuRequest)}.hasValue() ? variables.cpuRequest : ${larger("variables.cpuLimit", "variables.cpuRequest")}`,
+    expression: `variables.quality == 'Guaranteed' && ${annotated(annotations.agentCpuRequest)}.hasValue() ? variables.cpuRequest : ${larger("variables.keptCpuLimit", "variables.cpuRequest")}`,
   },
   {
     name: "neededRequests",

@@ -323,7 +323,6 @@ cpuRequest:
     - m
 cpuLimit:
   least: "0"
-  most: "4"
   units:
     - m
 memoryRequest:
@@ -334,7 +333,6 @@ memoryRequest:
     - Gi
 memoryLimit:
   least: 16Mi
-  most: 32Gi
   units:
     - Mi
     - Gi

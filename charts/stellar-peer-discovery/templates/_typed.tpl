@@ -74,10 +74,10 @@ Gives harmless spellings their clean form, in place, and refuses wrong texts in 
 {{- $_ := set .box "value" $value -}}
 {{- end -}}
 
-{{/* A dict: quantity, and sane (least and most). Empty if the quantity is outside. */}}
+{{/* A dict: quantity, and sane (least, and most unless it is a limit). Empty if the quantity is outside. */}}
 {{- define "spd.isSane" -}}
 {{- $amount := include "spd.amount" .quantity | float64 -}}
-{{- if and (ge $amount (include "spd.amount" .sane.least | float64)) (le $amount (include "spd.amount" .sane.most | float64)) }}true{{ end -}}
+{{- if and (ge $amount (include "spd.amount" .sane.least | float64)) (or (not .sane.most) (le $amount (include "spd.amount" (default "0" .sane.most) | float64))) }}true{{ end -}}
 {{- end -}}
 
 {{/*
@@ -100,6 +100,7 @@ the limit, the chart stops instead, because `helm template` shows no warning.
 {{- if include "spd.isSane" (dict "quantity" $meant "sane" $sane) }}{{ $hint = printf "; did you mean %s?" $meant }}{{ end -}}
 {{- end -}}
 {{- $bounds := ternary (printf "at most %s" $sane.most) (printf "from %s to %s" $sane.least $sane.most) (eq $sane.least "0") -}}
+{{- if not $sane.most }}{{ $bounds = printf "at least %s" $sane.least }}{{ end -}}
 {{- $slip := printf "agent.resources.%s.%s is %q, and must be %s%s" $side $name $given $bounds $hint -}}
 {{- if $isInverted }}{{ fail $slip }}{{ end -}}
 {{- $_ := set (get $resources $side) $name (get (get $defaults $side) $name) -}}

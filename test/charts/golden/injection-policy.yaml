@@ -768,7 +768,7 @@ spec:
         [variables.spelled[name]].exists(value,
         value.matches('^[+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([eE][+-]?[0-9]{1,3}|[numkMGTPE]|[KMGTPE]i)?$') &&
         isQuantity(value) && quantity(value).isGreaterThan(quantity('0')) &&
-        !(!quantity(value).isLessThan(quantity('16Mi')) && !quantity(value).isGreaterThan(quantity('32Gi')))))"
+        !(!quantity(value).isLessThan(quantity('16Mi')))))"
     - name: given
       expression: variables.spelled.transformMap(name, value, !(name in variables.slips), value)
     - name: image
@@ -819,6 +819,8 @@ spec:
       expression: params.?data[?'PEERS_CONFIGMAP'].orValue('stellar-peers')
     - name: peersLease
       expression: params.?data[?'PEERS_LEASE'].orValue('stellar-peers')
+    - name: memoryLimitSetting
+      expression: params.?data[?'AGENT_MEMORY_LIMIT'].orValue('128Mi')
     - name: withPeerPort
       expression: object.spec.containers.filter(own, variables.labels[?'stellar.org/node-type'].orValue('').lowerAscii() ==
         'validator' && ([own].map(c, c.?ports.orValue([]).filter(p, p.?name.orValue('') == 'peer' &&
@@ -827,13 +829,19 @@ spec:
     - name: declaredHttp
       expression: "([(object.spec.containers.map(c, c.?ports.orValue([]).filter(p, p.?name.orValue('') == 'core' &&
         p.?protocol.orValue('TCP') == 'TCP')).filter(found, size(found) > 0).map(found, string(found[0].containerPort)) +
-        [''])[0], (variables.withPeerPort.map(c, c.?ports.orValue([]).filter(p, p.?name.orValue('') == 'http' &&
+        [''])[0], variables.given[?'peer-discovery.stellar.org/core-peer-port'].orValue('') != '11626' &&
+        object.spec.containers.exists(c, c.?ports.orValue([]).exists(p, p.containerPort == 11626 &&
+        p.?protocol.orValue('TCP') == 'TCP' && !(p.?name.orValue('') in ['core-peer', 'peer']))) ? '' :
+        (variables.withPeerPort.map(c, c.?ports.orValue([]).filter(p, p.?name.orValue('') == 'http' &&
         p.?protocol.orValue('TCP') == 'TCP')).filter(found, size(found) > 0).map(found, string(found[0].containerPort)) +
         [''])[0]].filter(port, port != '') + ['']).map(port, port == '11626' ? '' : port)[0]"
     - name: declaredPeer
       expression: "([(object.spec.containers.map(c, c.?ports.orValue([]).filter(p, p.?name.orValue('') == 'core-peer' &&
         p.?protocol.orValue('TCP') == 'TCP')).filter(found, size(found) > 0).map(found, string(found[0].containerPort)) +
-        [''])[0], (variables.withPeerPort.map(c, c.?ports.orValue([]).filter(p, p.?name.orValue('') == 'peer' &&
+        [''])[0], variables.given[?'peer-discovery.stellar.org/core-http-port'].orValue('') != '11625' &&
+        object.spec.containers.exists(c, c.?ports.orValue([]).exists(p, p.containerPort == 11625 &&
+        p.?protocol.orValue('TCP') == 'TCP' && !(p.?name.orValue('') in ['core', 'http']))) ? '' :
+        (variables.withPeerPort.map(c, c.?ports.orValue([]).filter(p, p.?name.orValue('') == 'peer' &&
         p.?protocol.orValue('TCP') == 'TCP')).filter(found, size(found) > 0).map(found, string(found[0].containerPort)) +
         [''])[0]].filter(port, port != '') + ['']).map(port, port == '11625' ? '' : port)[0]"
     - name: coreHttpPort
@@ -915,10 +923,18 @@ spec:
     - name: folded
       expression: "params.?data[?(request.namespace + '.' + (variables.quality == 'Burstable' && variables.hasCpuLimit ?
         'Limited' : variables.quality))].orValue('')"
+    - name: keptMemoryLimit
+      expression: "(variables.quality != 'Guaranteed' ||
+        !quantity(variables.memoryLimitSetting).isGreaterThan(quantity('64Gi'))) ? variables.memoryLimitSetting :
+        (quantity('128Mi').compareTo(quantity(variables.memoryRequest)) >= 0 ? '128Mi' : variables.memoryRequest)"
+    - name: keptCpuLimit
+      expression: "(variables.quality != 'Guaranteed' || !quantity(variables.cpuLimit).isGreaterThan(quantity('32'))) ?
+        variables.cpuLimit : '100m'"
     - name: agentMemoryLimit
-      expression: "variables.given[?'peer-discovery.stellar.org/agent-memory-limit'].hasValue() ? variables.memoryLimit :
-        (quantity(variables.memoryLimit).compareTo(quantity(variables.given[?'peer-discovery.stellar.org/agent-memory-req\
-        uest'].orValue('0'))) >= 0 ? variables.memoryLimit :
+      expression: "variables.given[?'peer-discovery.stellar.org/agent-memory-limit'].hasValue() && (variables.quality !=
+        'Guaranteed' || !quantity(variables.memoryLimit).isGreaterThan(quantity('64Gi'))) ? variables.memoryLimit :
+        (quantity(variables.keptMemoryLimit).compareTo(quantity(variables.given[?'peer-discovery.stellar.org/agent-memory\
+        -request'].orValue('0'))) >= 0 ? variables.keptMemoryLimit :
         variables.given[?'peer-discovery.stellar.org/agent-memory-request'].orValue('0'))"
     - name: agentMemoryRequest
       expression: "variables.quality == 'Guaranteed' ||
@@ -927,7 +943,7 @@ spec:
     - name: agentCpuLimit
       expression: "variables.quality == 'Guaranteed' &&
         variables.given[?'peer-discovery.stellar.org/agent-cpu-request'].hasValue() ? variables.cpuRequest :
-        (quantity(variables.cpuLimit).compareTo(quantity(variables.cpuRequest)) >= 0 ? variables.cpuLimit :
+        (quantity(variables.keptCpuLimit).compareTo(quantity(variables.cpuRequest)) >= 0 ? variables.keptCpuLimit :
         variables.cpuRequest)"
     - name: neededRequests
       expression: "variables.sharesPodResources ? {} : variables.folded != '' ? (variables.folded.split(';')[0] == '' ? {} :
@@ -1615,7 +1631,7 @@ spec:
         [variables.spelled[name]].exists(value,
         value.matches('^[+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([eE][+-]?[0-9]{1,3}|[numkMGTPE]|[KMGTPE]i)?$') &&
         isQuantity(value) && quantity(value).isGreaterThan(quantity('0')) &&
-        !(!quantity(value).isLessThan(quantity('16Mi')) && !quantity(value).isGreaterThan(quantity('32Gi')))))"
+        !(!quantity(value).isLessThan(quantity('16Mi')))))"
     - name: given
       expression: variables.spelled.transformMap(name, value, !(name in variables.slips), value)
     - name: image
@@ -1666,6 +1682,8 @@ spec:
       expression: params.?data[?'PEERS_CONFIGMAP'].orValue('stellar-peers')
     - name: peersLease
       expression: params.?data[?'PEERS_LEASE'].orValue('stellar-peers')
+    - name: memoryLimitSetting
+      expression: params.?data[?'AGENT_MEMORY_LIMIT'].orValue('128Mi')
     - name: withPeerPort
       expression: object.spec.containers.filter(own, variables.labels[?'stellar.org/node-type'].orValue('').lowerAscii() ==
         'validator' && ([own].map(c, c.?ports.orValue([]).filter(p, p.?name.orValue('') == 'peer' &&
@@ -1674,13 +1692,19 @@ spec:
     - name: declaredHttp
       expression: "([(object.spec.containers.map(c, c.?ports.orValue([]).filter(p, p.?name.orValue('') == 'core' &&
         p.?protocol.orValue('TCP') == 'TCP')).filter(found, size(found) > 0).map(found, string(found[0].containerPort)) +
-        [''])[0], (variables.withPeerPort.map(c, c.?ports.orValue([]).filter(p, p.?name.orValue('') == 'http' &&
+        [''])[0], variables.given[?'peer-discovery.stellar.org/core-peer-port'].orValue('') != '11626' &&
+        object.spec.containers.exists(c, c.?ports.orValue([]).exists(p, p.containerPort == 11626 &&
+        p.?protocol.orValue('TCP') == 'TCP' && !(p.?name.orValue('') in ['core-peer', 'peer']))) ? '' :
+        (variables.withPeerPort.map(c, c.?ports.orValue([]).filter(p, p.?name.orValue('') == 'http' &&
         p.?protocol.orValue('TCP') == 'TCP')).filter(found, size(found) > 0).map(found, string(found[0].containerPort)) +
         [''])[0]].filter(port, port != '') + ['']).map(port, port == '11626' ? '' : port)[0]"
     - name: declaredPeer
       expression: "([(object.spec.containers.map(c, c.?ports.orValue([]).filter(p, p.?name.orValue('') == 'core-peer' &&
         p.?protocol.orValue('TCP') == 'TCP')).filter(found, size(found) > 0).map(found, string(found[0].containerPort)) +
-        [''])[0], (variables.withPeerPort.map(c, c.?ports.orValue([]).filter(p, p.?name.orValue('') == 'peer' &&
+        [''])[0], variables.given[?'peer-discovery.stellar.org/core-http-port'].orValue('') != '11625' &&
+        object.spec.containers.exists(c, c.?ports.orValue([]).exists(p, p.containerPort == 11625 &&
+        p.?protocol.orValue('TCP') == 'TCP' && !(p.?name.orValue('') in ['core', 'http']))) ? '' :
+        (variables.withPeerPort.map(c, c.?ports.orValue([]).filter(p, p.?name.orValue('') == 'peer' &&
         p.?protocol.orValue('TCP') == 'TCP')).filter(found, size(found) > 0).map(found, string(found[0].containerPort)) +
         [''])[0]].filter(port, port != '') + ['']).map(port, port == '11625' ? '' : port)[0]"
     - name: coreHttpPort
@@ -1762,10 +1786,18 @@ spec:
     - name: folded
       expression: "params.?data[?(request.namespace + '.' + (variables.quality == 'Burstable' && variables.hasCpuLimit ?
         'Limited' : variables.quality))].orValue('')"
+    - name: keptMemoryLimit
+      expression: "(variables.quality != 'Guaranteed' ||
+        !quantity(variables.memoryLimitSetting).isGreaterThan(quantity('64Gi'))) ? variables.memoryLimitSetting :
+        (quantity('128Mi').compareTo(quantity(variables.memoryRequest)) >= 0 ? '128Mi' : variables.memoryRequest)"
+    - name: keptCpuLimit
+      expression: "(variables.quality != 'Guaranteed' || !quantity(variables.cpuLimit).isGreaterThan(quantity('32'))) ?
+        variables.cpuLimit : '100m'"
     - name: agentMemoryLimit
-      expression: "variables.given[?'peer-discovery.stellar.org/agent-memory-limit'].hasValue() ? variables.memoryLimit :
-        (quantity(variables.memoryLimit).compareTo(quantity(variables.given[?'peer-discovery.stellar.org/agent-memory-req\
-        uest'].orValue('0'))) >= 0 ? variables.memoryLimit :
+      expression: "variables.given[?'peer-discovery.stellar.org/agent-memory-limit'].hasValue() && (variables.quality !=
+        'Guaranteed' || !quantity(variables.memoryLimit).isGreaterThan(quantity('64Gi'))) ? variables.memoryLimit :
+        (quantity(variables.keptMemoryLimit).compareTo(quantity(variables.given[?'peer-discovery.stellar.org/agent-memory\
+        -request'].orValue('0'))) >= 0 ? variables.keptMemoryLimit :
         variables.given[?'peer-discovery.stellar.org/agent-memory-request'].orValue('0'))"
     - name: agentMemoryRequest
       expression: "variables.quality == 'Guaranteed' ||
@@ -1774,7 +1806,7 @@ spec:
     - name: agentCpuLimit
       expression: "variables.quality == 'Guaranteed' &&
         variables.given[?'peer-discovery.stellar.org/agent-cpu-request'].hasValue() ? variables.cpuRequest :
-        (quantity(variables.cpuLimit).compareTo(quantity(variables.cpuRequest)) >= 0 ? variables.cpuLimit :
+        (quantity(variables.keptCpuLimit).compareTo(quantity(variables.cpuRequest)) >= 0 ? variables.keptCpuLimit :
         variables.cpuRequest)"
     - name: neededRequests
       expression: "variables.sharesPodResources ? {} : variables.folded != '' ? (variables.folded.split(';')[0] == '' ? {} :
@@ -1917,12 +1949,22 @@ spec:
         did you mean ' + meant + '?') + ['.'])[0] + ' The agent gets the default'"
     - expression: "!('peer-discovery.stellar.org/agent-memory-limit' in variables.slips) || variables.obstacle != 'already-injected'"
       messageExpression: "'peer-discovery.stellar.org/agent-memory-limit is \"' +
-        variables.spelled['peer-discovery.stellar.org/agent-memory-limit'] + '\", and must be from 16Mi to 32Gi' + (['Mi',
+        variables.spelled['peer-discovery.stellar.org/agent-memory-limit'] + '\", and must be at least 16Mi' + (['Mi',
         'Gi'].map(unit, variables.spelled['peer-discovery.stellar.org/agent-memory-limit'].find('^[0-9.]+') +
         unit).filter(meant,
         variables.spelled['peer-discovery.stellar.org/agent-memory-limit'].matches('^[0-9]+([.][0-9]+)?[A-Za-z]*$') &&
-        !quantity(meant).isLessThan(quantity('16Mi')) && !quantity(meant).isGreaterThan(quantity('32Gi'))).map(meant, ';
-        did you mean ' + meant + '?') + ['.'])[0] + ' The agent gets the default'"
+        !quantity(meant).isLessThan(quantity('16Mi'))).map(meant, '; did you mean ' + meant + '?') + ['.'])[0] + ' The
+        agent gets the default'"
+    - expression: "!(!(variables.quality != 'Guaranteed' ||
+        !quantity(variables.given[?'peer-discovery.stellar.org/agent-cpu-request'].orValue(variables.cpuLimit)).isGreater\
+        Than(quantity('32'))) && !variables.sharesPodResources) || variables.obstacle != 'already-injected'"
+      messageExpression: "'the peer agent\\'s cpu limit is ' +
+        string(variables.given[?'peer-discovery.stellar.org/agent-cpu-request'].orValue(variables.cpuLimit)) + ', and must
+        be at most 32 in a Guaranteed pod, which also requests it. The agent gets the default'"
+    - expression: "!(!(variables.quality != 'Guaranteed' || !quantity(variables.memoryLimit).isGreaterThan(quantity('64Gi')))
+        && !variables.sharesPodResources) || variables.obstacle != 'already-injected'"
+      messageExpression: "'the peer agent\\'s memory limit is ' + string(variables.memoryLimit) + ', and must be at most 64Gi
+        in a Guaranteed pod, which also requests it. The agent gets the default'"
     - expression: "!(size(object.spec.containers.map(c, c.?env.orValue([]).filter(e, e.?value.orValue('') ==
         variables.healthPort && e.name.matches('(HTTP|QUERY|PEER)_PORT$'))).filter(found, size(found) > 0)) > 0) ||
         variables.obstacle != 'already-injected'"

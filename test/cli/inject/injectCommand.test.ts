@@ -134,6 +134,19 @@ describe("inject", () => {
     assert.equal(output, (await run([...typed("debug"), "--set=AGENT_RELOAD=off"])).output);
   });
 
+  test("keeps a high limit", async () => {
+    const pod = JSON.stringify({
+      apiVersion: "v1",
+      kind: "Pod",
+      metadata: { name: "v", labels: { "stellar.org/node-type": "Validator" } },
+      spec: { containers: [{ name: "core", resources: { requests: { cpu: "1" }, limits: { cpu: "2" } } }] },
+    });
+    const high = ["--set=AGENT_CPU_LIMIT=8", "--set=AGENT_MEMORY_LIMIT=64Gi"];
+    const { remarks, output } = await run(["-f", "-", "--image", "a:1", ...high], pod);
+    assert.doesNotMatch(remarks, /warning/);
+    assert.match(output, /cpu"?: ?"8".*memory"?: ?"?64Gi/s);
+  });
+
   const wrong: readonly (readonly [string, readonly string[], RegExp])[] = [
     ["no file", ["--image", "a:1"], /-f FILE is missing/],
     ["two files", ["-f", "a", "-f", "b", "--image", "a:1"], /one -f/],

@@ -112,6 +112,47 @@ describe("what people type, on the real API server", { skip: control.skip }, () 
       assert.equal(policy.warnings.length, warning ? 1 : 0);
     });
 
+  const [burstable, guaranteed] = ["500m", "1"].map((cpu) => ({
+    name: "core",
+    image: "core",
+    resources: { requests: { cpu, memory: "1Gi" }, limits: { cpu: "1", memory: "1Gi" } },
+  }));
+  for (const [index, [title, core, [cpuLimit, memoryLimit], annotated, expected, warnings]] of (
+    [
+      ["high limits are kept", burstable, ["200", "256Gi"], "", ["200", "256Gi"], 0],
+      ["a Guaranteed pod keeps 8 CPUs and 64Gi", guaranteed, ["8", "64Gi"], "", ["8", "64Gi"], 0],
+      [
+        "a Guaranteed pod does not request 200 CPUs or 256Gi",
+        guaranteed,
+        ["200", "256Gi"],
+        "",
+        ["100m", "128Mi"],
+        2,
+      ],
+      ["nor an annotated 256Gi", guaranteed, ["1", "512Mi"], "256Gi", ["1", "512Mi"], 1],
+    ] as const
+  ).entries())
+    it(title, async () => {
+      const context = injectionContext({
+        settings: { resources: { ...usual.settings.resources, cpuLimit, memoryLimit } },
+      });
+      const { metadata } = podWith(
+        annotated ? { name: "agent-memory-limit", typed: annotated } : { name: "reload", typed: "auto" },
+      );
+      const namespace = await namespaces.create(`high-${index}`, context.settings);
+      const { webhook, policy } = await create(
+        { metadata, spec: { containers: [core] } },
+        namespace,
+        context,
+      );
+      assert.deepEqual(
+        policy.facts.filter((fact) => fact.startsWith("limits.")),
+        [`limits.cpu=${expected[0]}`, `limits.memory=${expected[1]}`],
+      );
+      assert.equal(webhook.warnings.length, warnings);
+      assert.deepEqual(policy.warnings, webhook.warnings);
+    });
+
   const limited = { name: "core", image: "core", resources: { limits: { "ephemeral-storage": "4Gi" } } };
   const storageOf = async (containers: object[], ...where: [string?, typeof usual?]) => {
     const { metadata } = podWith({ name: "reload", typed: "auto" });

@@ -3,7 +3,7 @@ import { addAmounts, type Amounts, readAmounts } from "./Amounts.ts";
 import type { LimitRange } from "./LimitRange.ts";
 
 /** The first minor version of Kubernetes with pod-level resources by default (KEP-2837). */
-const firstWithPodResources = 34;
+export const firstWithPodResources = 34;
 
 function counts(resource: string): boolean {
   return resource === "cpu" || resource === "memory" || resource.startsWith("hugepages-");

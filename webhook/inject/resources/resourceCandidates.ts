@@ -1,14 +1,20 @@
 import type { AgentOptions } from "../agentOptions.ts";
-import type { InjectionSettings } from "../injectionSettings.ts";
+import { type InjectionSettings, injectionVariables } from "../injectionSettings.ts";
 import { type Amounts, parseQuantity, readAmount } from "./Amounts.ts";
 import type { LimitRange } from "./LimitRange.ts";
 import type { PodDemand, QosClass } from "./PodDemand.ts";
+import { isReservable } from "./saneAmounts.ts";
 
 /** Quantities in Kubernetes's notation. */
 interface WantedResource {
   readonly request: string;
   readonly limit: string;
 }
+
+export const defaultLimits = {
+  cpu: injectionVariables.resources.cpuLimit.fallback ?? "",
+  memory: injectionVariables.resources.memoryLimit.fallback ?? "",
+} as const;
 
 function larger(a: string, b: string): string {
   return (parseQuantity(a) ?? 0) >= (parseQuantity(b) ?? 0) ? a : b;
@@ -20,16 +26,22 @@ function smaller(a: string, b: string): string {
 
 /**
  * The agent's resources before the namespace's limits apply. An annotation overrides its setting, and also the setting
- * that contradicts it. In Guaranteed pods an annotated CPU request is also the limit.
+ * that contradicts it. In Guaranteed pods an annotated CPU request is also the limit, and a limit that is
+ * too high to request counts as not set.
  */
 export function combineResources(
   given: AgentOptions["resources"],
   settings: InjectionSettings["resources"],
   qosClass: QosClass,
 ): Readonly<Record<"cpu" | "memory", WantedResource>> {
-  const memoryLimit = given.memoryLimit ?? larger(settings.memoryLimit, given.memoryRequest ?? "0");
+  const kept = (limit: string | undefined, resource: "cpu" | "memory"): string | undefined =>
+    qosClass === "Guaranteed" && !isReservable(limit ?? "0", resource) ? undefined : limit;
+  const setMemoryLimit =
+    kept(settings.memoryLimit, "memory") ??
+    larger(defaultLimits.memory, given.memoryRequest ?? settings.memoryRequest);
+  const memoryLimit = kept(given.memoryLimit, "memory") ?? larger(setMemoryLimit, given.memoryRequest ?? "0");
   const cpuRequest = given.cpuRequest ?? settings.cpuRequest;
-  const cpuLimit = larger(settings.cpuLimit, cpuRequest);
+  const cpuLimit = larger(kept(settings.cpuLimit, "cpu") ?? defaultLimits.cpu, cpuRequest);
   return {
     cpu: {
       request: cpuRequest,
