@@ -43,6 +43,8 @@ export interface OwnQuorum {
   readonly set: QuorumSet;
   /** The node ids in the set and its inner sets. */
   readonly members: ReadonlySet<string>;
+  /** The members that Core called missing or disagreeing when it was asked; absent if there were none. */
+  readonly missing?: readonly string[];
 }
 
 /** Why Core gave no usable answer. */

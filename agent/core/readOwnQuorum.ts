@@ -1,5 +1,5 @@
 import { keysOf, readQuorumSet } from "../../lib/contract/QuorumSet.ts";
-import { readFields } from "../../lib/contract/readFields.ts";
+import { readFields, readList } from "../../lib/contract/readFields.ts";
 import type { CoreResult, OwnQuorum } from "./CoreApi.ts";
 import { type CoreAnswer, coreFailure, readJson } from "./readAnswer.ts";
 
@@ -12,9 +12,12 @@ export function readOwnQuorum(answer: CoreAnswer): CoreResult<OwnQuorum> {
   const json = readJson(answer);
   if (!json.ok) return json;
   const { node: nodeId, qset } = json.value;
-  const set = readQuorumSet(readFields(qset)["value"]);
+  const { disagree, missing, value } = readFields(qset);
+  const set = readQuorumSet(value);
   const members = new Set(set && keysOf(set));
   if (!set || members.size === 0 || typeof nodeId !== "string")
     return coreFailure("unreadable", "/quorum shows no quorum set");
-  return { ok: true, value: { nodeId, set, members } };
+  const named = new Set([...readList(missing), ...readList(disagree)]);
+  const absent = [...members].filter((key) => named.has(key));
+  return { ok: true, value: { nodeId, set, members, ...(absent.length > 0 && { missing: absent }) } };
 }

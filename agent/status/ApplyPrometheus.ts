@@ -52,6 +52,10 @@ export class ApplyPrometheus extends MetricSet implements ApplyMetrics, MountedM
     "stellar_peer_agent_core_healthy",
     "1 while Core is healthy, or is the only validator of its network.",
   );
+  readonly #stalled = this.gauge(
+    "stellar_peer_agent_core_stalled",
+    "1 while Core closes no ledgers and is not catching up; absent if it does not answer or never closed one.",
+  );
   readonly #differs = this.gauge(
     "stellar_peer_agent_list_differs_seconds",
     "Time for which the mounted list has differed from the agent's view of the API; 0 if it does not.",
@@ -105,6 +109,7 @@ export class ApplyPrometheus extends MetricSet implements ApplyMetrics, MountedM
 
   constructor(registry: Registry) {
     super(registry);
+    this.#stalled.remove();
     for (const reason of Object.keys(dropReasons)) this.#drops.inc({ reason }, 0);
   }
 
@@ -141,6 +146,8 @@ export class ApplyPrometheus extends MetricSet implements ApplyMetrics, MountedM
     const { healthy, source, planned, connected, unread, differs, quorum = {}, problems = {} } = gauges;
     this.#differs.set(differs / 1_000);
     this.#healthy.set(healthy ? 1 : 0);
+    if (gauges.stalled === undefined) this.#stalled.remove();
+    else this.#stalled.set(gauges.stalled ? 1 : 0);
     this.#source.reset();
     if (source !== undefined) this.#source.set({ source }, 1);
     this.#peers.set({ state: "planned" }, planned);

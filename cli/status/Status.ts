@@ -41,7 +41,7 @@ export interface LeaderStatus {
 /** An injected pod and its agent's report. */
 export type AgentStatus =
   | { readonly pod: string; readonly answers: false; readonly detail: string }
-  | (Omit<AgentReport, "peers" | "omissions"> & {
+  | (Omit<AgentReport, "peers" | "omissions" | "trust"> & {
       readonly pod: string;
       readonly answers: true;
       /** The agent holds the Lease and has renewed it in time. */

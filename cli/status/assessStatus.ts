@@ -22,7 +22,7 @@ export function agentStatuses(observation: StatusObservation): readonly AgentSta
   return [...observation.agents]
     .map(([pod, answer]): AgentStatus => {
       if (answer.state !== "seen") return { pod, answers: false, detail: answer.detail };
-      const { peers, omissions: _omissions, ...report } = answer.value;
+      const { peers, omissions: _omissions, trust: _trust, ...report } = answer.value;
       const planned = peers.filter((peer) => peer.planned);
       return {
         pod,

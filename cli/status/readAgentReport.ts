@@ -1,5 +1,6 @@
 import { type Quorum, readQuorum } from "../../lib/contract/status/Quorum.ts";
-import { readFields } from "../../lib/contract/readFields.ts";
+import { type QuorumSet, readQuorumSet } from "../../lib/contract/QuorumSet.ts";
+import { readFields, readList } from "../../lib/contract/readFields.ts";
 import { text } from "./boundedText.ts";
 import { type DeprecatedAgentFields, readSeen } from "./deprecated.ts";
 import { isFormerStatus, readFormerStatus } from "./formerAgents.ts";
@@ -44,6 +45,19 @@ interface ReportedCore {
   readonly build?: string;
   /** Time since the last ledger closed. Absent until Core closes a ledger. */
   readonly ledgerAgeSeconds?: number;
+  /** Core's own word, such as `Synced!`. Absent if it does not answer. */
+  readonly state?: string;
+  /** When Core last answered, RFC 3339, and why it does not now. Agents before 0.4.0 report neither. */
+  readonly answeredAt?: string;
+  readonly failure?: string;
+}
+
+/** Who a Core is and whom it trusts. */
+export interface ReportedTrust {
+  readonly nodeId: string;
+  readonly quorumSet: QuorumSet;
+  /** The members that Core calls missing or disagreeing. Empty unless its quorum is at risk or lost. */
+  readonly missing: readonly string[];
 }
 
 /** The parts of an agent's `/status` that are shown here. A field is absent until the agent knows its value. */
@@ -59,6 +73,8 @@ export interface AgentReport extends DeprecatedAgentFields, ReportedPeering {
   readonly core: ReportedCore;
   /** May be stale if Core is not healthy. */
   readonly quorum?: Quorum;
+  /** Agents before 0.4.0 don't report it. */
+  readonly trust?: ReportedTrust;
   readonly peers: readonly ReportedPeer[];
   /** Core's own public key, if the agent has needed it. */
   readonly nodeId?: string;
@@ -124,7 +140,13 @@ function count(value: unknown): number {
 }
 
 function readCore(core: Readonly<Record<string, unknown>>): ReportedCore {
-  const { build, ledgerAge, ledgerAgeSeconds: age = ledgerAge, ledgerNumber } = readFields(core["info"]);
+  const {
+    build,
+    ledgerAge,
+    ledgerAgeSeconds: age = ledgerAge,
+    ledgerNumber,
+    state,
+  } = readFields(core["info"]);
   return {
     verdict: text(core["verdict"]) || "unknown",
     reason: text(core["reason"]),
@@ -132,6 +154,18 @@ function readCore(core: Readonly<Record<string, unknown>>): ReportedCore {
     ...optional("build", build),
     // Ledger 1 was never closed: its age means nothing.
     ...(typeof age === "number" && count(ledgerNumber) > 1 && { ledgerAgeSeconds: age }),
+    ...optional("state", state),
+    ...optional("answeredAt", core["answeredAt"]),
+    ...optional("failure", core["failure"]),
+  };
+}
+
+function readTrust(value: unknown): Pick<AgentReport, "trust"> {
+  const { nodeId, quorumSet: written, missing } = readFields(value);
+  const quorumSet = readQuorumSet(written);
+  if (!quorumSet || text(nodeId) === "") return {};
+  return {
+    trust: { nodeId: text(nodeId), quorumSet, missing: readList(missing).slice(0, maxListLength).map(text) },
   };
 }
 
@@ -159,6 +193,7 @@ export function readAgentReport(value: unknown): AgentReport | undefined {
     ...(isFormerStatus(value) && readFormerStatus(value)),
     core: readCore(core),
     ...(quorum && { quorum }),
+    ...readTrust(core["trust"]),
     peers: Array.isArray(applied["peers"]) ? applied["peers"].slice(0, maxListLength).map(readPeer) : [],
     ...optional("nodeId", applied["nodeId"]),
     ...readDrops(applied["drops"]),

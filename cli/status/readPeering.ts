@@ -1,5 +1,5 @@
 import { networkOf } from "../../lib/contract/networks.ts";
-import { readFields, readList } from "../../lib/contract/readFields.ts";
+import { type Fields, readFields, readList } from "../../lib/contract/readFields.ts";
 import type { SharedAddress, SharedNodeId, SlotProblems } from "../../lib/contract/status/AgentStatus.ts";
 import { text } from "./boundedText.ts";
 import { readSlotProblems } from "./slotFindings.ts";
@@ -36,7 +36,7 @@ export interface ReportedPeering extends SlotProblems {
 
 const maxSampleLength = 200;
 
-function sample(value: unknown): readonly Readonly<Record<string, unknown>>[] {
+function sample(value: unknown): readonly Fields[] {
   return readList(value).slice(0, maxSampleLength).map(readFields);
 }
 
@@ -46,10 +46,7 @@ function readReason(value: unknown): ReportedReason {
 }
 
 /** Agents before 0.2.0 don't count the peers at one address, but give each connection's address if it is not the entry's. */
-function readSharedAddresses({
-  sharedAddresses,
-  peers,
-}: Readonly<Record<string, unknown>>): readonly SharedAddress[] {
+function readSharedAddresses({ sharedAddresses, peers }: Fields): readonly SharedAddress[] {
   if (sharedAddresses !== undefined)
     return sample(sharedAddresses).map(({ address, peers: count }) => ({
       address: text(address),
@@ -63,35 +60,44 @@ function readSharedAddresses({
     .filter((shared) => shared.peers > 1);
 }
 
-/** Reads `apply` and `discovery` of an agent's `/status` leniently. Empty fields are absent. */
-export function readPeering(status: unknown): ReportedPeering {
-  const apply = readFields(readFields(status)["apply"]);
-  const passphrase = readFields(readFields(apply["core"])["info"])["network"];
-  const [omission, noPeers] = [readReason(apply["omission"]), readReason(apply["noPeers"])];
-  const omissions = sample(readFields(readFields(status)["discovery"])["omissions"]).map((one) => ({
-    namespace: text(one["namespace"]),
-    name: text(one["name"]),
-    ...readReason(one),
-  }));
+function readApply(apply: Fields): ReportedPeering {
+  const { info } = readFields(apply["core"]);
+  const { network: passphrase } = readFields(info);
+  const omission = readReason(apply["omission"]);
+  const noPeers = readReason(apply["noPeers"]);
   const sharedNodeIds = sample(apply["sharedNodeIds"]).map(({ nodeId, pods }) => ({
     nodeId: text(nodeId),
     pods: readList(pods).slice(0, maxSampleLength).map(text),
   }));
-  const failures = Object.values(readFields(readFields(readFields(status)["discovery"])["failures"]))
-    .slice(0, 5)
-    .map(text);
-  const { counted } = readFields(readFields(readFields(status)["discovery"])["namespaces"]);
   const sharedAddresses = readSharedAddresses(apply);
   return {
     ...(typeof passphrase === "string" && passphrase !== "" && { coreNetwork: networkOf(passphrase) }),
     ...(typeof apply["listed"] === "boolean" && { listed: apply["listed"] }),
     ...(omission.reason !== "" && { omission }),
     ...(noPeers.reason !== "" && { noPeers }),
-    ...(omissions.length > 0 && { omissions }),
-    ...(counted === "own" && { confined: true }),
-    ...(failures.length > 0 && { failures }),
     ...(sharedNodeIds.length > 0 && { sharedNodeIds }),
     ...(sharedAddresses.length > 0 && { sharedAddresses }),
     ...readSlotProblems(apply),
   };
+}
+
+function readDiscovery(discovery: Fields): ReportedPeering {
+  const omissions = sample(discovery["omissions"]).map((one) => ({
+    namespace: text(one["namespace"]),
+    name: text(one["name"]),
+    ...readReason(one),
+  }));
+  const failures = Object.values(readFields(discovery["failures"])).slice(0, 5).map(text);
+  const { counted } = readFields(discovery["namespaces"]);
+  return {
+    ...(omissions.length > 0 && { omissions }),
+    ...(counted === "own" && { confined: true }),
+    ...(failures.length > 0 && { failures }),
+  };
+}
+
+/** Reads `apply` and `discovery` of an agent's `/status` leniently. Empty fields are absent. */
+export function readPeering(status: unknown): ReportedPeering {
+  const { apply, discovery } = readFields(status);
+  return { ...readApply(readFields(apply)), ...readDiscovery(readFields(discovery)) };
 }

@@ -23,6 +23,17 @@ export function readQuorumSet(value: unknown, depth = 0): QuorumSet | undefined 
   return members.every((member) => member !== undefined) ? { threshold, members } : undefined;
 }
 
+/** A quorum set as Core writes it: the threshold and the members. */
+export interface WrittenQuorumSet {
+  readonly t: number;
+  readonly v: readonly (string | WrittenQuorumSet)[];
+}
+
+/** The reverse of readQuorumSet. */
+export function writeQuorumSet({ members, threshold }: QuorumSet): WrittenQuorumSet {
+  return { t: threshold, v: members.map((one) => (typeof one === "string" ? one : writeQuorumSet(one))) };
+}
+
 /** The keys in a set and its inner sets. */
 export function keysOf({ members }: QuorumSet): readonly string[] {
   return members.flatMap((member) => (typeof member === "string" ? [member] : keysOf(member)));

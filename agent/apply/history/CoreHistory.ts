@@ -24,6 +24,8 @@ export class CoreHistory {
   /** When the agent may drop a node id as dead again. */
   readonly nextDeadDropAt = new Map<string, number>();
   passphrase: string | undefined;
+  /** When Core last answered `/info`, in milliseconds since 1970. */
+  answeredOn: number | undefined;
   /** When Core last answered a dial or a config-reload. */
   lastStepAt = -Infinity;
   /** Why the last dial failed, and why the last config-reload did. Each lasts until its command works again. */
@@ -47,7 +49,9 @@ export class CoreHistory {
 }
 
 /** The history without the means to change it. */
-export interface ReadonlyHistory extends Readonly<Pick<CoreHistory, "dialError" | "reloadError">> {
+export interface ReadonlyHistory extends Readonly<
+  Pick<CoreHistory, "answeredOn" | "dialError" | "quorum" | "reloadError">
+> {
   readonly attempts: Pick<CoreAttempts, "reload" | "dial" | "at" | "next">;
   readonly slots: ReadonlySlotHistory;
   readonly tenantDials: Pick<TenantDials, "former">;

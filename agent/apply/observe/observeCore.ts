@@ -1,4 +1,5 @@
-import type { CoreInfo } from "../../../lib/contract/status/AgentStatus.ts";
+import { type CoreInfo, isStalled } from "../../../lib/contract/status/AgentStatus.ts";
+import { isAtRisk } from "../../../lib/contract/status/Quorum.ts";
 import type { Clock } from "../../../lib/runtime/Clock.ts";
 import type { Log } from "../../../lib/runtime/Log.ts";
 import type { CoreApi, CorePeer, CorePeers, CoreResult, OwnQuorum } from "../../core/CoreApi.ts";
@@ -16,6 +17,8 @@ export interface CoreObservation {
   readonly connections: readonly CorePeer[];
   /** Undefined until Core shows it. */
   readonly quorum?: OwnQuorum | undefined;
+  /** The members of the quorum set that Core lacks. Undefined unless its quorum is at risk or lost. */
+  readonly missing?: readonly string[] | undefined;
 }
 
 interface ObserveOptions {
@@ -24,7 +27,17 @@ interface ObserveOptions {
   readonly log: Log;
 }
 
-/** Reads `/info` and `/peers`, and the quorum set once in each run of Core. Records what outlasts the reconcile. */
+/** `/info` counts the validators that Core lacks. Their names are worth a request only if ledgers depend on them. */
+function isShortOfVotes(info: CoreInfo): boolean {
+  const { quorum = {} } = info;
+  const { disagree = 0, missing = 0 } = quorum;
+  return disagree + missing > 0 && (isAtRisk(quorum) || isStalled(info));
+}
+
+/**
+ * Reads `/info` and `/peers`. Reads `/quorum` once in each run of Core, and while Core is short of votes. Records what
+ * outlasts the reconcile.
+ */
 export async function observeCore(
   { clock, core, log }: ObserveOptions,
   history: CoreHistory,
@@ -33,16 +46,17 @@ export async function observeCore(
   const info = await core.info(signal);
   const answeredAt = clock.monotonic();
   if (!info.ok) return { info, answeredAt, hasRestarted: false, peers: undefined, connections: [] };
+  history.answeredOn = clock.now();
   const { network, startedOn } = info.value;
   const hasRestarted = history.recordStart(startedOn);
   if (hasRestarted) log.info({ event: "core.restarted", startedOn }, `Core restarted at ${startedOn}`);
   if (network !== "") history.passphrase = network;
   const peers = await core.peers(signal);
   if (!peers.ok) return { info, answeredAt, hasRestarted, peers, connections: [] };
-  if (!history.quorum) {
-    const quorum = await core.quorumSet(signal);
-    if (quorum.ok) history.quorum = quorum.value;
-  }
+  const isShort = isShortOfVotes(info.value);
+  const quorum = isShort || !history.quorum ? await core.quorumSet(signal) : undefined;
+  if (quorum?.ok) history.quorum ??= quorum.value;
+  const missing = isShort && quorum?.ok ? quorum.value.missing : undefined;
   const { connections } = peers.value;
-  return { info, answeredAt, hasRestarted, peers, connections, quorum: history.quorum };
+  return { info, answeredAt, hasRestarted, peers, connections, quorum: history.quorum, missing };
 }

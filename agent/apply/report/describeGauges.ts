@@ -1,3 +1,4 @@
+import { isStalled } from "../../../lib/contract/status/AgentStatus.ts";
 import type { ApplyGauges } from "../ApplyMetrics.ts";
 import { isSelfSufficient } from "../observe/decideHealth.ts";
 import type { Outcome } from "./describeOutcome.ts";
@@ -13,6 +14,7 @@ export function describeGauges({ core, peering, peers, problems }: Outcome, diff
   const isAlone = isUsable && planned.length === 0 && info !== undefined && isSelfSufficient(info);
   return {
     healthy: healthy || isAlone,
+    stalled: info && info.ledgerNumber > 1 ? isStalled(info) : undefined,
     source: chosen?.source,
     planned: planned.length,
     connected: planned.filter(({ state }) => state === "connected").length,

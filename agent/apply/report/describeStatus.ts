@@ -1,3 +1,4 @@
+import { writeQuorumSet } from "../../../lib/contract/QuorumSet.ts";
 import type { ApplierStatus } from "../../../lib/contract/status/AgentStatus.ts";
 import type { AgentSettings } from "../../agentSettings.ts";
 import type { ReadonlyHistory } from "../history/CoreHistory.ts";
@@ -12,7 +13,8 @@ export function describeStatus(
   settings: Pick<AgentSettings, "dropPeers">,
 ): ApplierStatus {
   const { health, obstacle, own, otherNetworks = 0, claimants = [], special = [] } = last?.peering ?? {};
-  const { info, peers } = last?.core ?? {};
+  const { info, missing, peers } = last?.core ?? {};
+  const { answeredOn, quorum } = history;
   return {
     network: own?.network,
     core: {
@@ -22,6 +24,9 @@ export function describeStatus(
       info: info?.ok ? info.value : undefined,
       unreadPeers: peers?.ok ? peers.value.unread : 0,
       reload: history.attempts.reload.state,
+      answeredAt: answeredOn === undefined ? undefined : new Date(answeredOn).toISOString(),
+      failure: info?.ok === false ? info.reason : undefined,
+      trust: quorum && { nodeId: quorum.nodeId, quorumSet: writeQuorumSet(quorum.set), missing },
     },
     applied,
     confirmed,

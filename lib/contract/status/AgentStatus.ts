@@ -1,3 +1,4 @@
+import type { WrittenQuorumSet } from "../QuorumSet.ts";
 import type { Quorum } from "./Quorum.ts";
 import type {
   AbleReason,
@@ -146,6 +147,25 @@ export interface CoreInfo {
   readonly quorum?: Quorum;
 }
 
+/**
+ * True for a Core whose last ledger is old and that sees no newer one. Core says `Catching up` only while it follows a
+ * network that is ahead of it (ApplicationImpl::getState, v27.1.0).
+ */
+export function isStalled({
+  ledgerAgeSeconds,
+  state,
+}: Pick<CoreInfo, "ledgerAgeSeconds" | "state">): boolean {
+  return ledgerAgeSeconds >= maxLedgerAge && state !== "Catching up";
+}
+
+/** Who Core is and whom it trusts, from its `/quorum`. */
+export interface TrustStatus {
+  readonly nodeId: string;
+  readonly quorumSet: WrittenQuorumSet;
+  /** The members that Core calls missing or disagreeing. Only while its quorum is at risk or lost. */
+  readonly missing?: readonly string[] | undefined;
+}
+
 /** Why a peer that answers on Core's network is not connected. */
 export interface PeerRefusal {
   readonly reason: RefusalReason;
@@ -268,6 +288,12 @@ export interface ApplierStatus extends PeeringProblems {
     /** Entries of Core's /peers that could not be read. They count as not connected. */
     readonly unreadPeers: number;
     readonly reload: ReloadState;
+    /** When Core last answered `/info`, RFC 3339. Agents before 0.4.0 report neither this nor the next two. */
+    readonly answeredAt?: string | undefined;
+    /** Why `/info` failed, such as `refused` or `timeout`. */
+    readonly failure?: string | undefined;
+    /** It outlasts a crash of Core. Absent until Core shows its quorum set. */
+    readonly trust?: TrustStatus | undefined;
   };
   /**
    * Hashes, as in `peers.hash`, of the peers last sent to Core, and of those to which Core was last fully connected.

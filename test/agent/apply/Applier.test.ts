@@ -35,6 +35,7 @@ describe("an applier", () => {
     );
     assert.deepEqual(scene.metrics.gauges, {
       healthy: true,
+      stalled: false,
       source: "picture",
       planned: 3,
       connected: 3,

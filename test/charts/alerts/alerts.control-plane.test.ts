@@ -302,6 +302,23 @@ describe("each alert of the chart, by the fault that it is for", { skip }, () =>
     await scene.after(11, "StellarPeerQuorumAtRisk");
   });
 
+  it("StellarPeerNetworkStopped: the last Core of a network stops closing ledgers", async () => {
+    const metrics = agent();
+    const other = new AgentMetrics({ version: "1", installation });
+    scene.pods.set("v2-0", { labels: { namespace: "validators" }, registry: other.registry });
+    for (const one of [metrics, other]) one.network("trial");
+    metrics.apply.reconciled({ ...healthy, healthy: false, stalled: true });
+    // As an agent of an earlier release, it does not show whether its Core has stalled.
+    other.apply.reconciled(healthy);
+    await scene.after(4);
+    // Its Core catches up, so the network is ahead of it.
+    other.apply.reconciled({ ...healthy, healthy: false, stalled: false });
+    await scene.after(4);
+    // Its Core crashes.
+    other.apply.reconciled({ ...healthy, healthy: false });
+    await scene.after(3, "StellarPeerNetworkStopped");
+  });
+
   it("StellarPeerCoreUnhealthy: the network has halted", async () => {
     agent().apply.reconciled({ ...healthy, healthy: false });
     await scene.after(16, "StellarPeerCoreUnhealthy");

@@ -2180,6 +2180,21 @@ spec:
             description: >-
               Those peers are down, a NetworkPolicy keeps Core's peer port closed between them, or Core has no free slot
               for them. `/status` of the agent names them and how often they were tried; Core itself runs on.
+        - alert: StellarPeerNetworkStopped
+          # Agents before 0.4.0 show only whether their Core is healthy.
+          expr: >-
+            min by (cluster, network) (stellar_peer_agent_core_stalled{installation="stellar-system"}) == 1
+            unless max by (cluster, network) (stellar_peer_agent_core_healthy{installation="stellar-system"}) == 1
+          for: 2m
+          labels:
+            severity: critical
+          annotations:
+            runbook_url: docs/troubleshooting.md#stellarpeernetworkstopped
+            runbook: docs/troubleshooting.md#stellarpeernetworkstopped
+            summary: "No Core of network {{ $labels.network }} closes ledgers."
+            description: >-
+              Too few validators of their quorum sets take part. `kubectl stellar-peers status` says since when, who is missing,
+              and why.
         - alert: StellarPeerQuorumAtRisk
           expr: count by (cluster, namespace) (stellar_peer_agent_core_quorum_fail_at{installation="stellar-system"} == 1) > 0
           for: 10m
@@ -2190,8 +2205,7 @@ spec:
             runbook: docs/troubleshooting.md#stellarpeerquorumatrisk
             summary: "One more failure stops {{ $value }} validators in namespace {{ $labels.namespace }}."
             description: >-
-              Their quorum sets can't lose another validator. `kubectl stellar-peers status -o wide` shows how many agree; start
-              those that are missing.
+              Their quorum sets can't lose another validator. `kubectl stellar-peers status` names those that are missing.
         - alert: StellarPeerCoreUnhealthy
           expr: count by (cluster, namespace) (stellar_peer_agent_core_healthy{installation="stellar-system"} == 0) > 0
           for: 15m
