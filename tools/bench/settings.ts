@@ -1,6 +1,6 @@
 import type { ParseArgsOptionsConfig } from "node:util";
 
-/** The options that size a run. Their defaults make all parts fit into about 25 minutes on two cores. */
+/** The options that size a run. Their defaults make the usual parts fit into about 18 minutes on two cores. */
 export const sizeOptions = {
   rounds: { type: "string" },
   rest: { type: "string" },
@@ -19,7 +19,9 @@ export const sizeOptions = {
   load: { type: "string" },
 } as const satisfies ParseArgsOptionsConfig;
 
-type Given = { readonly [Name in keyof typeof sizeOptions | "before"]?: string };
+type Given = { readonly [Name in keyof typeof sizeOptions | "before"]?: string } & {
+  readonly all?: boolean;
+};
 
 /** Parses a positive whole number, or throws an error that names the option. */
 export function readCount(option: string, text: string): number {
@@ -29,26 +31,27 @@ export function readCount(option: string, text: string): number {
 
 /** Throws if an option has no valid number. */
 export function readSettings(given: Given) {
-  const one = (name: keyof Given, usual: string): number => readCount(name, given[name] ?? usual);
-  const many = (name: keyof Given, usual: string): readonly number[] =>
+  const one = (name: keyof typeof sizeOptions, usual: string): number => readCount(name, given[name] ?? usual);
+  const many = (name: keyof typeof sizeOptions, usual: string): readonly number[] =>
     (given[name] ?? usual).split(",").map((text) => readCount(name, text));
   return {
-    rounds: one("rounds", "2"),
-    restSeconds: one("rest", "60"),
+    rounds: one("rounds", "5"),
+    restSeconds: one("rest", "30"),
     starts: one("starts", "9"),
     swaps: one("swaps", "10"),
     validators: one("validators", "100"),
     countSeconds: one("count", "10"),
     tries: one("tries", "8"),
-    networks: many("networks", "3,20,100"),
+    networks: many("networks", "3,20"),
     fleets: many("fleets", "300"),
-    lists: many("lists", "3,30,300,3000"),
-    changes: one("changes", "3"),
+    lists: many("lists", "3,300,3000"),
+    changes: one("changes", "5"),
     churnSeconds: one("churn", "40"),
     writes: one("writes", "20"),
     namespaces: one("namespaces", "200"),
-    loadSeconds: one("load", "1"),
+    loadSeconds: one("load", "3"),
     before: given.before,
+    all: given.all === true,
   };
 }
 

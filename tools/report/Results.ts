@@ -10,9 +10,9 @@ export interface PartResult {
   readonly version: string;
   /** The sizes that the tables name. The file holds all of the run's settings. */
   readonly settings: {
+    readonly rounds: number;
     readonly validators: number;
     readonly restSeconds: number;
-    readonly fleets: readonly number[];
   };
   readonly machine: {
     readonly node: string;

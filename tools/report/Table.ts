@@ -1,13 +1,16 @@
 import { markdownTable } from "../../test/lab/markdownTable.ts";
 import type { BarGroup } from "./render/drawBars.ts";
 import type { PartResult } from "./Results.ts";
-import { findMedian, type Median, ratioOf, type Selector } from "./findMedian.ts";
+import { describeMedian, findMedian, type Median, ratioOf, type Selector } from "./findMedian.ts";
+
+/** The page shows no measurement with fewer samples. */
+export const leastSamples = 5;
 
 /** A row or a column. A cell shows the figure that its row and its column select together. */
 export interface Line extends Partial<Selector> {
   readonly label: string;
-  /** Of a row: the chart draws it under this heading. */
-  readonly chart?: string;
+  /** The figure is a count that every run repeats, so one sample is enough. */
+  readonly exact?: true;
 }
 
 /** A table of the performance page. */
@@ -16,36 +19,51 @@ export interface Table {
   readonly corner: string;
   readonly rows: readonly Line[];
   readonly columns: readonly Line[];
-  /** Divides the first column by each of the others. */
-  readonly compares?: boolean;
+  /** Adds a column that divides the first column by the second. In such a table, less must be better in every row. */
+  readonly compares?: true;
 }
 
-function cellOf(result: PartResult, row: Line, column: Line): Median | undefined {
-  return findMedian(result, { what: "", of: "", ...column, ...row });
+interface Cell extends Median {
+  readonly text: string;
 }
 
-/** A comparison shows the ratio first, and the other's own figure in parentheses. Leaves out rows without a figure. */
-export function renderReportTable({ corner, rows, columns, compares }: Table, result: PartResult): string {
-  const heads = columns.map(({ label }, index) => (compares && index > 0 ? `÷ ${label}` : label));
+/** Returns undefined for a figure that is absent or has too few samples. */
+function cellOf(result: PartResult, row: Line, column: Line): Cell | undefined {
+  const { exact, ...selector } = { what: "", of: "", ...column, ...row };
+  const found = findMedian(result, selector);
+  if (!found) return undefined;
+  if (exact) return { ...found, text: `${found.median.toLocaleString("en-US")} ${found.unit}`.trim() };
+  return found.count < leastSamples ? undefined : { ...found, text: describeMedian(found) };
+}
+
+/** Names a winner only if the samples of the two do not overlap. */
+function compare(own: Cell | undefined, rival: Cell | undefined): string {
+  if (!own || !rival) return "";
+  const overlap = own.least <= rival.most && rival.least <= own.most;
+  const apart = own.median < rival.median ? "better" : "worse";
+  return [ratioOf(own, rival), overlap ? "within the spread" : apart].filter(Boolean).join(", ");
+}
+
+/** Leaves out the rows that have no figure to show. Returns undefined if no row is left. */
+export function renderReportTable(table: Table, result: PartResult): string | undefined {
+  const { corner, rows, columns, compares } = table;
+  const heads = columns.map(({ label }) => label);
   const body = rows.flatMap((row) => {
-    const medians = columns.map((column) => cellOf(result, row, column));
-    const cells = medians.map((median, index) => {
-      if (!median || !compares || index === 0) return median?.text ?? "";
-      const ratio = ratioOf(medians[0], median);
-      return ratio === undefined ? `(${median.text})` : `**${ratio}** (${median.text})`;
-    });
-    return medians.some(Boolean) ? [[row.label, ...cells]] : [];
+    const cells = columns.map((column) => cellOf(result, row, column));
+    const texts = cells.map((cell) => cell?.text ?? "");
+    return cells.some(Boolean) ? [[row.label, ...texts, ...(compares ? [compare(cells[0], cells[1])] : [])]] : [];
   });
-  return markdownTable([[corner, ...heads], ...body]);
+  if (body.length === 0) return undefined;
+  return markdownTable([[corner, ...heads, ...(compares ? [`${heads[0]} ÷ ${heads[1]}`] : [])], ...body]);
 }
 
-/** The rows that have a heading for the chart. */
+/** Every row that the table shows, so that a chart can't pick the favorable ones. */
 export function barGroups({ rows, columns }: Table, result: PartResult): readonly BarGroup[] {
   return rows.flatMap((row) => {
     const bars = columns.flatMap((column) => {
-      const median = cellOf(result, row, column);
-      return median ? [{ label: column.label, ...median }] : [];
+      const cell = cellOf(result, row, column);
+      return cell ? [{ label: column.label, value: cell.median, text: cell.text }] : [];
     });
-    return row.chart === undefined ? [] : [{ heading: row.chart, bars }];
+    return bars.length === 0 ? [] : [{ heading: row.label, bars }];
   });
 }

@@ -1,6 +1,6 @@
 import { markdownTable } from "../../test/lab/markdownTable.ts";
 import type { Results } from "./Results.ts";
-import { findMedian, ratioOf, type Selector } from "./findMedian.ts";
+import { describeMedian, findMedian, ratioOf, type Selector } from "./findMedian.ts";
 
 /** A figure, or the ratio of two, for which the project has an aim. */
 interface Aim {
@@ -26,14 +26,12 @@ const change = "processor time for one change";
 const aims: readonly Aim[] = [
   againstBareNode("agent", "start to ready", "agent: time until ready", "at most 2"),
   againstBareNode("agent", "anonymous memory", "agent: anonymous memory", "at most 2"),
-  ...["1 connection", "8 connections", "64 connections"].map((load) =>
-    againstBareNode(
-      "webhook",
-      `calls, ${load}, 2 KB`,
-      `webhook: reviews of 2 KB pods, ${load}`,
-      "at least 0.7",
-    ),
-  ),
+  ...["1 connection", "8 connections"].flatMap((load) => {
+    const [what, label] = [`calls, ${load}, 2 KB`, `webhook: reviews a second of 2 KB pods, ${load}`];
+    const bare = againstBareNode("webhook", what, label, "at least 0.7");
+    const over = { what, of: "controller-runtime, direct" };
+    return [bare, { ...bare, label: `${label} ÷ direct Go`, aim: "above 1", over }];
+  }),
   {
     part: "scale",
     label: "rate at which the unrelated endpoints changed",
@@ -75,9 +73,8 @@ export function renderAims(results: Results): string {
     const result = results[part];
     if (!result) return [];
     const median = findMedian(result, figure);
-    return [
-      [label, (over ? ratioOf(median, findMedian(result, over)) : median?.text) ?? "not measured", aim],
-    ];
+    const text = over ? ratioOf(median, findMedian(result, over)) : median && describeMedian(median);
+    return [[label, text ?? "not measured", aim]];
   });
   return rows.length === 0 ? "" : markdownTable([["", "this run", "aim"], ...rows]);
 }

@@ -1,5 +1,5 @@
 import { digits } from "./render/digits.ts";
-import { summarize } from "./summarize.ts";
+import { type Summary, summarize } from "./summarize.ts";
 import type { PartResult } from "./Results.ts";
 
 /** Selects a figure of a part. */
@@ -9,26 +9,23 @@ export interface Selector {
   readonly at?: number;
 }
 
-export interface Median {
-  readonly value: number;
-  /** With its unit. */
-  readonly text: string;
+export interface Median extends Summary {
+  readonly unit: string;
 }
 
 /** Returns undefined if the part has no sample of this figure. */
 export function findMedian({ figures }: PartResult, { what, of, at }: Selector): Median | undefined {
   const figure = figures.find((one) => one.what === what && one.of === of && one.at === at);
   if (!figure || figure.values.length === 0) return undefined;
-  const value = summarize(figure.values).median;
-  return { value, text: withUnit(value, figure.unit) };
+  return { ...summarize(figure.values), unit: figure.unit };
 }
 
-function withUnit(value: number, unit: string): string {
-  const word = { x: "times", "/s": "a second" }[unit] ?? unit;
-  return `${digits(value)} ${word}`.trim();
+/** Such as `0.54 s (0.51–0.60)`: the median, and the smallest and largest sample. */
+export function describeMedian({ median, least, most, unit }: Median): string {
+  return `${`${digits(median)} ${unit}`.trim()} (${digits(least)}–${digits(most)})`;
 }
 
 /** One median divided by another, or undefined if either is absent or the divisor is zero. */
 export function ratioOf(one: Median | undefined, other: Median | undefined): string | undefined {
-  return one && other && other.value > 0 ? digits(one.value / other.value) : undefined;
+  return one && other && other.median > 0 ? digits(one.median / other.median) : undefined;
 }

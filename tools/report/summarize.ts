@@ -5,7 +5,7 @@ export function quantile(sorted: Float64Array, share: number): number {
   return value;
 }
 
-interface Summary {
+export interface Summary {
   readonly count: number;
   readonly least: number;
   readonly median: number;

@@ -89,6 +89,9 @@ export async function measureCli({ rounds }: { readonly rounds: number }): Promi
   try {
     await writeFile(environment.KUBECONFIG, server.kubeconfig("admin"));
     const [version, status]: [Run[], Run[]] = [[], []];
+    // The warm-up, for the file cache and the server in this process.
+    await run(["status"], environment);
+    asked = 0;
     for (let round = 0; round < starts; round += 1) version.push(await run(["--help"], environment));
     for (let round = 0; round < rounds; round += 1) status.push(await run(["status"], environment));
     if (asked !== count * rounds) throw new Error(`${asked} agents were asked, not ${count * rounds}`);
@@ -97,7 +100,7 @@ export async function measureCli({ rounds }: { readonly rounds: number }): Promi
     return [
       { ...figure, what: "start", unit: "s", values: version.map(({ seconds }) => seconds) },
       { ...all, what: "status", unit: "s", values: status.map(({ seconds }) => seconds) },
-      { ...all, what: "status, memory", unit: "MB", values: status.map(({ memory }) => memory) },
+      { ...all, what: "peak resident memory of status", unit: "MB", values: status.map(({ memory }) => memory) },
     ];
   } finally {
     await server.close();

@@ -69,8 +69,8 @@ export async function measureConnect(
   const figures: Figure[] = [];
   for (const contender of contenders) {
     say(`${contender.name}, ${contender.validators} validators`);
-    for (const [fault, connected] of await measureNetwork(contender, settings, controlPlane))
-      figures.push(...figuresOf(contender, fault, connected));
+    for (const [fault, changes] of await measureNetwork(contender, settings, controlPlane))
+      figures.push(...figuresOf(contender, fault, changes));
   }
   return figures;
 }
@@ -83,16 +83,22 @@ const stages = {
   "call to authenticated": ({ dialed, authenticated }) => authenticated - dialed,
 } as const satisfies Readonly<Record<string, (connected: Connected) => number>>;
 
+/** The times of each Core for one change. They share its delays, so together they are one sample. */
+type Change = readonly Connected[];
+
 function figuresOf(
   { name: of, validators: at }: Contender,
   fault: string,
-  connected: readonly Connected[],
+  changes: readonly Change[],
 ): readonly Figure[] {
-  const what = `change to connected${fault === "undisturbed" ? "" : `, ${fault}`}`;
+  const suffix = fault === "undisturbed" ? "" : `, ${fault}`;
+  const connected = changes.flat();
+  const slowest = changes.map((change) => Math.max(...change.map(({ authenticated }) => authenticated)));
   const figure = { part: "connect", of, at, unit: "s" };
   const parts = Object.entries(fault === "undisturbed" ? stages : {});
   return [
-    { ...figure, what, values: connected.map(({ authenticated }) => authenticated) },
+    { ...figure, what: `until all are connected${suffix}`, values: slowest },
+    { ...figure, what: `change to connected${suffix}`, values: connected.map(({ authenticated }) => authenticated) },
     ...parts.map(([stage, read]) => ({ ...figure, what: stage, values: connected.map(read) })),
   ];
 }
@@ -102,19 +108,21 @@ async function measureNetwork(
   { bundle, faults, validators }: Contender,
   { changes }: ConnectSettings,
   controlPlane: string,
-): Promise<ReadonlyMap<string, readonly Connected[]>> {
-  const server = await openServer(controlPlane, validators + changes);
+): Promise<ReadonlyMap<string, readonly Change[]>> {
+  const server = await openServer(controlPlane, validators + changes + 1);
   const directory = await mkdtemp(join(tmpdir(), "bench-connect-"));
   const scene = new ConnectScene(server, directory, bundle);
-  const taken = new Map<string, readonly Connected[]>();
+  const taken = new Map<string, readonly Change[]>();
   try {
-    await scene.start(validators, changes);
+    await scene.start(validators, changes + 1);
+    // The warm-up.
+    await scene.move(validators + changes, 1);
     for (const [name, fault] of Object.entries(faults)) {
-      const connected: Connected[] = [];
+      const connected: Change[] = [];
       for (let change = 0; change < changes; change += 1) {
         await pass(1_000 + Math.random() * 1_000);
         const { except, end } = await fault(scene);
-        connected.push(...(await scene.move(validators + change, taken.size + 1, except)));
+        connected.push(await scene.move(validators + change, taken.size + 1, except));
         await end?.();
       }
       taken.set(name, connected);

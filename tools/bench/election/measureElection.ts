@@ -11,6 +11,8 @@ interface ElectionSettings {
   readonly countSeconds: number;
   /** How many leaders are stopped with each signal, in batches of eight. */
   readonly tries: number;
+  /** Also counts what idle candidates ask of the API server. */
+  readonly all: boolean;
 }
 
 const part = "election";
@@ -22,31 +24,37 @@ const ownRenewal = 10;
 
 /** Compares our election with client-go's: failover time, and the cost of idle candidates. */
 export async function measureElection(
-  { countSeconds, tries }: ElectionSettings,
+  { all, countSeconds, tries }: ElectionSettings,
   binaries: { readonly controlPlane: string; readonly peer: string },
   say: (line: string) => void,
 ): Promise<readonly Figure[]> {
   const { agent, peer } = contenders(binaries.peer);
   const audited = <T>(measure: (server: BenchServer) => Promise<T>): Promise<T> =>
     onServer(binaries.controlPlane, 0, measure, { auditPolicy: AuditLog.policy });
-  // A server counts the bytes of all Leases together, so each contender has its own.
-  return audited((ours) =>
-    audited(async (theirs) => {
-      say(`${sizes.join(", ")} candidates at rest, side by side`);
-      const loads = await Promise.all([
-        measureLoads("agent", agent, ours, countSeconds),
-        measureLoads("client-go", peer, theirs, countSeconds),
-      ]);
-      say("taking over after SIGTERM and SIGKILL, side by side");
-      const sides = await measureTakeOvers([agent, peer], { kubeconfig: ours.kubeconfig, tries });
-      const takeOvers = ["agent", "client-go"].flatMap((of, side) =>
-        Object.entries(sides[side] ?? {}).map(([signal, values]): Figure => {
-          return { part, what: `after ${signal}`, of, unit: "s", values };
-        }),
-      );
-      return [...loads.flat(), ...takeOvers];
+  const loads: Figure[] = [];
+  if (all) {
+    say(`${sizes.join(", ")} candidates at rest, side by side`);
+    // A server counts the bytes of all Leases together, so each contender has its own.
+    const sides = await audited((ours) =>
+      audited((theirs) =>
+        Promise.all([
+          measureLoads("agent", agent, ours, countSeconds),
+          measureLoads("client-go", peer, theirs, countSeconds),
+        ]),
+      ),
+    );
+    loads.push(...sides.flat());
+  }
+  say("taking over after SIGTERM and SIGKILL, side by side");
+  const sides = await onServer(binaries.controlPlane, 0, ({ kubeconfig }) =>
+    measureTakeOvers([agent, peer], { kubeconfig, tries }),
+  );
+  const takeOvers = ["agent", "client-go"].flatMap((of, side) =>
+    Object.entries(sides[side] ?? {}).map(([signal, values]): Figure => {
+      return { part, what: `after ${signal}`, of, unit: "s", values };
     }),
   );
+  return [...loads, ...takeOvers];
 }
 
 async function measureLoads(

@@ -14,17 +14,17 @@ const restSeconds = 30;
 export interface AgentGrowth {
   readonly validators: number;
   readonly leader: Rest;
-  readonly follower: Rest;
+  readonly followers: readonly Rest[];
   /** Bytes of the ConfigMap's values, as published. */
   readonly document: number;
 }
 
-/** Milliseconds between the starts of two sizes, so that they do not hold each other up. */
+/** Milliseconds between two starts, so that agents do not hold each other up. */
 const startEvery = 3_000;
 
-/** Measures a leader and a follower with a healthy Core for each number of validators, side by side on a server each. */
+/** Measures a leader and `rounds` followers with healthy Cores for each size, side by side on a server each. */
 export async function measureAgentGrowth(
-  sizes: readonly number[],
+  { lists: sizes, rounds }: { readonly lists: readonly number[]; readonly rounds: number },
   controlPlane: string,
   say: (line: string) => void,
 ): Promise<readonly AgentGrowth[]> {
@@ -34,10 +34,10 @@ export async function measureAgentGrowth(
       say(`a server with ${validators} validators`);
       servers.set(validators, await openServer(controlPlane, validators));
     }
-    say("a leader and a follower at rest on each");
+    say(`a leader and ${rounds} followers at rest on each`);
     const measuring = [...servers].map(async ([validators, server], index) => {
-      await pass(index * startEvery);
-      return measureSize(server, validators);
+      await pass((index * startEvery) / sizes.length);
+      return measureSize(server, validators, rounds);
     });
     await Promise.allSettled(measuring);
     return await Promise.all(measuring);
@@ -46,19 +46,23 @@ export async function measureAgentGrowth(
   }
 }
 
-async function measureSize(server: BenchServer, validators: number): Promise<AgentGrowth> {
+async function measureSize(server: BenchServer, validators: number, rounds: number): Promise<AgentGrowth> {
   const { directory } = server;
   const settings = { restSeconds, validators, maxDialedPeers: 8 };
-  // In a small fleet the follower is a candidate, too: the leader must hold the Lease from before its start to its end.
-  const following = published(server, validators).then(() =>
-    measureAgentRest(settings, server, join(directory, "follower"), "follower"),
-  );
-  const leading = measureAgentRest(settings, server, join(directory, "leader"), "leader", following);
-  await Promise.allSettled([leading, following]);
+  const listed = published(server, validators);
+  const following = Array.from({ length: rounds }, async (_, round) => {
+    await listed;
+    await pass(round * startEvery);
+    return measureAgentRest(settings, server, join(directory, `follower${round}`), "follower");
+  });
+  // In a small fleet the followers are candidates, too: the leader must hold the Lease from before their start to their end.
+  const followed = Promise.allSettled(following);
+  const leading = measureAgentRest(settings, server, join(directory, "leader"), "leader", followed);
+  await Promise.allSettled([leading, followed]);
   return {
     validators,
     leader: await leading,
-    follower: await following,
+    followers: await Promise.all(following),
     document: await documentBytes(server),
   };
 }

@@ -28,14 +28,14 @@ const longestName = 63;
 
 const testnet = "Test SDF Network ; September 2015";
 
-/** Measures the cost of the agent, the document and the webhook by number of validators. */
+/** Measures the cost of the agent, the list and, with `all`, the webhook by number of validators. */
 export async function measureGrowth(
-  settings: GrowthSettings,
+  settings: GrowthSettings & { readonly rounds: number; readonly all: boolean },
   controlPlane: string,
   say: (line: string) => void,
 ): Promise<readonly Figure[]> {
-  const agents = await measureAgentGrowth(settings.lists, controlPlane, say);
-  const webhooks = await measureWebhookGrowth(settings, controlPlane, say);
+  const agents = await measureAgentGrowth(settings, controlPlane, say);
+  const webhooks = settings.all ? await measureWebhookGrowth(settings, controlPlane, say) : [];
   const most = (what: string, make: Parameters<typeof findMost>[0]): Figure => {
     return { part, what: `validators in 1 MiB, ${what}`, of: "agent", unit: "", values: [findMost(make)] };
   };
@@ -52,19 +52,19 @@ function longNamed(index: number): ReturnType<typeof makeValidator> {
   return makeValidator(index, { name, pod: name, namespace: name, networkPassphrase: testnet });
 }
 
-/** Makes the figures of one measurement at one number of validators. */
-function figures<T>(of: string, at: number, measured: T) {
+/** Makes the figures of some samples at one number of validators. */
+function figures<T>(of: string, at: number, ...samples: readonly T[]) {
   return (what: string, unit: string, read: (measured: T) => number): Figure => {
-    return { part, what, of, at, unit, values: [read(measured)] };
+    return { part, what, of, at, unit, values: samples.map(read) };
   };
 }
 
-function agentFigures({ validators, leader, follower, document }: AgentGrowth): Figure[] {
-  const each = { leader, follower };
+function agentFigures({ validators, leader, followers, document }: AgentGrowth): Figure[] {
+  const each = { leader: [leader], follower: followers };
   return [
     figures("agent", validators, document)("document", "bytes", (bytes) => bytes),
-    ...Object.entries(each).flatMap(([who, rest]) => {
-      const figure = figures("agent", validators, rest);
+    ...Object.entries(each).flatMap(([who, rests]) => {
+      const figure = figures("agent", validators, ...rests);
       return [
         figure(`resident memory, ${who}`, "MB", ({ resident }) => resident),
         figure(`anonymous memory, ${who}`, "MB", ({ anonymous }) => anonymous),

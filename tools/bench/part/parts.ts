@@ -10,6 +10,7 @@ import { measureFence } from "../delays/measureFence.ts";
 import { measureNamespaces } from "../delays/measureNamespaces.ts";
 import { measureElection } from "../election/measureElection.ts";
 import type { Figure } from "../../report/Figure.ts";
+import { tables } from "../../report/tables.ts";
 import { measureFleet } from "../fleet/measureFleet.ts";
 import { measureGrowth } from "../growth/measureGrowth.ts";
 import { measureInjection } from "../injection/measureInjection.ts";
@@ -43,7 +44,10 @@ function withControlPlane(
   };
 }
 
-/** In the order of a whole run: the parts with aims come first. */
+/** The parts that run unless others are named: those whose figures the documentation gives. */
+export const usualParts = [...Object.keys(tables), "fence"];
+
+/** In the order of a run with `--all`: the parts with aims come first. */
 export const parts: Readonly<Record<string, Part>> = {
   agent: async () => {
     const reloader = join(await built(configReloader), "prometheus-config-reloader");

@@ -104,6 +104,8 @@ function timeOfPass(survey: Survey): number {
 export function measureRollout(): readonly Figure[] {
   return shapes.flatMap((shape) =>
     shape.sizes.flatMap((at) => {
+      // The warm-up.
+      timeOfPass(surveyOf(shape, at));
       const values = range(rounds).map(() => timeOfPass(surveyOf(shape, at)));
       const connections = range(at).flatMap((index) => shape.peersOf(index, at)).length / 2;
       const figure = { part: "rollout", of: shape.name, at };

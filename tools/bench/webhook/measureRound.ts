@@ -22,26 +22,28 @@ export interface ContenderRound {
 }
 
 export interface LoadPlan {
-  readonly connections: readonly number[];
+  readonly loads: readonly Pick<Cell, "connections" | "size">[];
   /** A review by its size in KB. */
   readonly reviews: ReadonlyMap<number, Buffer>;
-  /** The duration of each combination of connections and review size. */
+  /** The duration of each load. */
   readonly seconds: number;
 }
 
 const settling = 3_000;
 
 /** Seconds of unmeasured calls: for a new process, until its code is compiled, and before each load. */
-const warming = { process: 4, load: 0.2 };
+const warming = { process: 5, load: 0.5 };
 
 /**
  * Measures newly started webhooks for one round: idle, under each load, and afterward. They take turns under each load,
- * so that background activity affects them all.
+ * so that background activity affects them all. Each round begins with another webhook, so that none always follows the
+ * same load.
  */
 export async function measureRound(
   webhooks: readonly RunningWebhook[],
   plan: LoadPlan,
   directory: string,
+  round: number,
 ): Promise<readonly ContenderRound[]> {
   await pass(settling);
   const entrants = await Promise.all(
@@ -52,13 +54,15 @@ export async function measureRound(
     })),
   );
   const loads = [...plan.reviews].flatMap(([size, review]) =>
-    plan.connections.map((connections) => ({ size, review, connections, seconds: plan.seconds })),
+    plan.loads.filter((load) => load.size === size).map((load) => ({ ...load, review, seconds: plan.seconds })),
   );
+  const first = round % entrants.length;
+  const turns = [...entrants.slice(first), ...entrants.slice(0, first)];
   for (const load of loads.slice(0, 1))
-    for (const { webhook } of entrants)
+    for (const { webhook } of turns)
       await measureCell(webhook, { ...load, connections: 8, seconds: warming.process }, directory);
   for (const load of loads)
-    for (const { webhook, cells } of entrants) cells.push(await measureCell(webhook, load, directory));
+    for (const { webhook, cells } of turns) cells.push(await measureCell(webhook, load, directory));
   await pass(settling);
   return Promise.all(
     entrants.map(async ({ webhook: { program, ready }, atRest, cells }) => {

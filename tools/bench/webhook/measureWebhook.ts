@@ -20,14 +20,18 @@ import { webhookFigures } from "./webhookFigures.ts";
 
 const namespace = "stellar-system";
 
-const connections = [1, 8, 64];
-
 const sizes = [2, 10, 100];
+
+const allLoads = sizes.flatMap((size) => [1, 8, 64].map((connections) => ({ size, connections })));
+
+const usualLoads = [{ size: 2, connections: 1 }, ...sizes.map((size) => ({ size, connections: 8 }))];
 
 export interface WebhookBenchSettings {
   readonly rounds: number;
   /** The load duration for each number of connections and each size. */
   readonly loadSeconds: number;
+  /** Measures every number of connections with every size. */
+  readonly all: boolean;
 }
 
 /** Folders of the binaries and packages. */
@@ -46,7 +50,7 @@ export async function measureWebhook(
   const directory = await mkdtemp(join(tmpdir(), "bench-"));
   const plane = await openWebhookPlane(places.controlPlane, namespace);
   const reviews = new Map(sizes.map((size) => [size, makeReview(size * 1000)]));
-  const plan = { connections, reviews, seconds: settings.loadSeconds };
+  const plan = { loads: settings.all ? allLoads : usualLoads, reviews, seconds: settings.loadSeconds };
   const rounds = new Map<string, ContenderRound[]>();
   try {
     const own = ownContender(plane, namespace, directory);
@@ -68,7 +72,7 @@ export async function measureWebhook(
       const measured = await using(contenders, async (running) => {
         for (const webhook of running)
           assert.deepEqual(await patchAll(webhook, plan), wanted, "webhooks patch differently");
-        return measureRound(running, plan, directory);
+        return measureRound(running, plan, directory, round);
       });
       for (const [index, { name }] of contenders.entries())
         rounds.set(name, [...(rounds.get(name) ?? []), ...measured.slice(index, index + 1)]);

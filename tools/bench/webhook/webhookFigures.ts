@@ -41,6 +41,7 @@ function cellFigures(of: string, rounds: readonly ContenderRound[], index: numbe
     }));
   return [
     ...figure("calls", "a second", ({ result }) => result.callsPerSecond),
+    ...figure("1,000 calls", "s", ({ result }) => 1_000 / result.callsPerSecond),
     ...figure("p50", "ms", ({ result }) => result.p50),
     ...figure("p99", "ms", ({ result }) => result.p99),
     ...figure("p99.9", "ms", ({ result }) => result.p999),

@@ -1,6 +1,6 @@
-/** Three significant digits; values of 100 or more are rounded to an integer. */
+const format = new Intl.NumberFormat("en-US", { minimumSignificantDigits: 2, maximumSignificantDigits: 2 });
+
+/** Two significant digits. Runs on one machine differ by more than a third digit would show. */
 export function digits(value: number): string {
-  return Math.abs(value) >= 100
-    ? Math.round(value).toLocaleString("en-US")
-    : String(Number(value.toPrecision(3)));
+  return value === 0 ? "0" : format.format(value);
 }

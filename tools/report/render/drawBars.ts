@@ -9,7 +9,7 @@ export interface BarGroup {
 const [barWidth, rowHeight, headingHeight, top] = [300, 24, 36, 32];
 
 /** The average width of a character, and the width of the longest text after a bar. */
-const [characterWidth, valueWidth] = [7, 130];
+const [characterWidth, valueWidth] = [7, 190];
 
 const colours = { product: "#0b7285", peer: "#adb5bd", text: "#212529" };
 
