@@ -20,13 +20,21 @@ stringData:
     FAILURE_SAFETY=0
     MAX_SLOTS_TO_REMEMBER=100
     KNOWN_PEERS=[]
+    ARTIFICIALLY_ACCELERATE_TIME_FOR_TESTING=true
+    ARTIFICIALLY_SET_CLOSE_TIME_FOR_TESTING=5
 
     [QUORUM_SET]
     THRESHOLD_PERCENT=66
     VALIDATORS=["GC2QBWYNTEICP2SQBE2DOXCIMD6ZTUBCRL2JINYMAVOB65AXZIA4D6CH alpha", "GDFF4YNJUK26RFI6WUESZL4SZDBYDIETOMGBUAAPEM6RMO6ZLBJ47CJJ beta", "GAI2OBQ67DE6WQDB3PCOEZFCUNCWC7C5V3TDSLZG3OZYT2FZDMGCEHXZ gamma"]
 
-    [HISTORY.none]
-    get="cp /nonexistent/{0} {1}"
+    [HISTORY.alpha]
+    get="cp /history/alpha/{0} {1}"
+
+    [HISTORY.beta]
+    get="cp /history/beta/{0} {1}"
+
+    [HISTORY.gamma]
+    get="cp /history/gamma/{0} {1}"
 ---
 # Its pod is injected as an ordinary container.
 apiVersion: apps/v1
@@ -49,6 +57,13 @@ spec:
         stellar-network: trial
     spec:
       automountServiceAccountToken: false
+      affinity:
+        podAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/hostname
+              labelSelector:
+                matchLabels:
+                  app: trial
       securityContext:
         runAsNonRoot: true
         runAsUser: 10000
@@ -63,7 +78,10 @@ spec:
           command:
             - sh
             - -c
-            - core="stellar-core --conf /config/stellar-core.cfg"; [ -f stellar.db ] || $core new-db; exec $core run
+            - |
+              core="stellar-core --conf /config/stellar-core.cfg"
+              [ -f stellar.db ] || $core new-db
+              exec $core run
           ports:
             - name: peer
               containerPort: 11625
@@ -79,9 +97,14 @@ spec:
               readOnly: true
             - name: data
               mountPath: /data
+            - name: history
+              mountPath: /history
       volumes:
         - name: config
           secret:
             secretName: delta-core
         - name: data
           emptyDir: {}
+        - name: history
+          persistentVolumeClaim:
+            claimName: trial-history

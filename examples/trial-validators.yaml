@@ -1,6 +1,20 @@
-# Three validators with no operator, for trying out: a private network of their own. Their seeds are public and their
-# ledger goes with their pods: never use them for anything else. Configured as a network that was run with stellar-core
-# 19.0.1. Needs namespace.yaml.
+# Three validators with no operator, for trying out: a private network of their own. Their seeds are public: never use
+# them for anything else. Needs namespace.yaml, and a default StorageClass, which kind has.
+#
+# A Core that joins late, or loses its database with its pod, catches up from the history archives on this volume. All
+# pods run on one node, so that they can share it. The two ARTIFICIALLY_ settings make Core publish every 8 ledgers
+# instead of every 64, at the usual 5 s a ledger, so that such a Core waits about a minute and not five.
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata:
+  name: trial-history
+  namespace: stellar
+spec:
+  accessModes: [ReadWriteOnce]
+  resources:
+    requests:
+      storage: 1Gi
+---
 apiVersion: v1
 kind: Secret
 metadata:
@@ -22,13 +36,23 @@ stringData:
     FAILURE_SAFETY=0
     MAX_SLOTS_TO_REMEMBER=100
     KNOWN_PEERS=[]
+    ARTIFICIALLY_ACCELERATE_TIME_FOR_TESTING=true
+    ARTIFICIALLY_SET_CLOSE_TIME_FOR_TESTING=5
 
     [QUORUM_SET]
     THRESHOLD_PERCENT=66
     VALIDATORS=["$alpha", "GDFF4YNJUK26RFI6WUESZL4SZDBYDIETOMGBUAAPEM6RMO6ZLBJ47CJJ beta", "GAI2OBQ67DE6WQDB3PCOEZFCUNCWC7C5V3TDSLZG3OZYT2FZDMGCEHXZ gamma"]
 
-    [HISTORY.none]
-    get="cp /nonexistent/{0} {1}"
+    [HISTORY.alpha]
+    get="cp /history/alpha/{0} {1}"
+    put="cp {0} /history/alpha/{1}"
+    mkdir="mkdir -p /history/alpha/{0}"
+
+    [HISTORY.beta]
+    get="cp /history/beta/{0} {1}"
+
+    [HISTORY.gamma]
+    get="cp /history/gamma/{0} {1}"
 ---
 # Its pod is injected as an ordinary container.
 apiVersion: apps/v1
@@ -51,6 +75,13 @@ spec:
         stellar-network: trial
     spec:
       automountServiceAccountToken: false
+      affinity:
+        podAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/hostname
+              labelSelector:
+                matchLabels:
+                  app: trial
       securityContext:
         runAsNonRoot: true
         runAsUser: 10000
@@ -61,11 +92,15 @@ spec:
         - name: stellar-core
           image: stellar/stellar-core:30.0.0-3642.0e49751aa.noble
           workingDir: /data
-          # An existing database must not be created again.
+          # An existing database or archive must not be created again.
           command:
             - sh
             - -c
-            - core="stellar-core --conf /config/stellar-core.cfg"; [ -f stellar.db ] || $core new-db; exec $core run
+            - |
+              core="stellar-core --conf /config/stellar-core.cfg"
+              [ -f stellar.db ] || $core new-db
+              [ -d /history/alpha ] || $core new-hist alpha
+              exec $core run
           ports:
             - name: peer
               containerPort: 11625
@@ -81,12 +116,17 @@ spec:
               readOnly: true
             - name: data
               mountPath: /data
+            - name: history
+              mountPath: /history
       volumes:
         - name: config
           secret:
             secretName: alpha-core
         - name: data
           emptyDir: {}
+        - name: history
+          persistentVolumeClaim:
+            claimName: trial-history
 ---
 apiVersion: v1
 kind: Secret
@@ -109,13 +149,23 @@ stringData:
     FAILURE_SAFETY=0
     MAX_SLOTS_TO_REMEMBER=100
     KNOWN_PEERS=[]
+    ARTIFICIALLY_ACCELERATE_TIME_FOR_TESTING=true
+    ARTIFICIALLY_SET_CLOSE_TIME_FOR_TESTING=5
 
     [QUORUM_SET]
     THRESHOLD_PERCENT=66
     VALIDATORS=["GC2QBWYNTEICP2SQBE2DOXCIMD6ZTUBCRL2JINYMAVOB65AXZIA4D6CH alpha", "$beta", "GAI2OBQ67DE6WQDB3PCOEZFCUNCWC7C5V3TDSLZG3OZYT2FZDMGCEHXZ gamma"]
 
-    [HISTORY.none]
-    get="cp /nonexistent/{0} {1}"
+    [HISTORY.alpha]
+    get="cp /history/alpha/{0} {1}"
+
+    [HISTORY.beta]
+    get="cp /history/beta/{0} {1}"
+    put="cp {0} /history/beta/{1}"
+    mkdir="mkdir -p /history/beta/{0}"
+
+    [HISTORY.gamma]
+    get="cp /history/gamma/{0} {1}"
 ---
 # Its pod is injected as an ordinary container.
 apiVersion: apps/v1
@@ -138,6 +188,13 @@ spec:
         stellar-network: trial
     spec:
       automountServiceAccountToken: false
+      affinity:
+        podAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/hostname
+              labelSelector:
+                matchLabels:
+                  app: trial
       securityContext:
         runAsNonRoot: true
         runAsUser: 10000
@@ -148,11 +205,15 @@ spec:
         - name: stellar-core
           image: stellar/stellar-core:30.0.0-3642.0e49751aa.noble
           workingDir: /data
-          # An existing database must not be created again.
+          # An existing database or archive must not be created again.
           command:
             - sh
             - -c
-            - core="stellar-core --conf /config/stellar-core.cfg"; [ -f stellar.db ] || $core new-db; exec $core run
+            - |
+              core="stellar-core --conf /config/stellar-core.cfg"
+              [ -f stellar.db ] || $core new-db
+              [ -d /history/beta ] || $core new-hist beta
+              exec $core run
           ports:
             - name: peer
               containerPort: 11625
@@ -168,12 +229,17 @@ spec:
               readOnly: true
             - name: data
               mountPath: /data
+            - name: history
+              mountPath: /history
       volumes:
         - name: config
           secret:
             secretName: beta-core
         - name: data
           emptyDir: {}
+        - name: history
+          persistentVolumeClaim:
+            claimName: trial-history
 ---
 apiVersion: v1
 kind: Secret
@@ -196,13 +262,23 @@ stringData:
     FAILURE_SAFETY=0
     MAX_SLOTS_TO_REMEMBER=100
     KNOWN_PEERS=[]
+    ARTIFICIALLY_ACCELERATE_TIME_FOR_TESTING=true
+    ARTIFICIALLY_SET_CLOSE_TIME_FOR_TESTING=5
 
     [QUORUM_SET]
     THRESHOLD_PERCENT=66
     VALIDATORS=["GC2QBWYNTEICP2SQBE2DOXCIMD6ZTUBCRL2JINYMAVOB65AXZIA4D6CH alpha", "GDFF4YNJUK26RFI6WUESZL4SZDBYDIETOMGBUAAPEM6RMO6ZLBJ47CJJ beta", "$gamma"]
 
-    [HISTORY.none]
-    get="cp /nonexistent/{0} {1}"
+    [HISTORY.alpha]
+    get="cp /history/alpha/{0} {1}"
+
+    [HISTORY.beta]
+    get="cp /history/beta/{0} {1}"
+
+    [HISTORY.gamma]
+    get="cp /history/gamma/{0} {1}"
+    put="cp {0} /history/gamma/{1}"
+    mkdir="mkdir -p /history/gamma/{0}"
 ---
 # Its pod is injected as an ordinary container.
 apiVersion: apps/v1
@@ -225,6 +301,13 @@ spec:
         stellar-network: trial
     spec:
       automountServiceAccountToken: false
+      affinity:
+        podAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/hostname
+              labelSelector:
+                matchLabels:
+                  app: trial
       securityContext:
         runAsNonRoot: true
         runAsUser: 10000
@@ -235,11 +318,15 @@ spec:
         - name: stellar-core
           image: stellar/stellar-core:30.0.0-3642.0e49751aa.noble
           workingDir: /data
-          # An existing database must not be created again.
+          # An existing database or archive must not be created again.
           command:
             - sh
             - -c
-            - core="stellar-core --conf /config/stellar-core.cfg"; [ -f stellar.db ] || $core new-db; exec $core run
+            - |
+              core="stellar-core --conf /config/stellar-core.cfg"
+              [ -f stellar.db ] || $core new-db
+              [ -d /history/gamma ] || $core new-hist gamma
+              exec $core run
           ports:
             - name: peer
               containerPort: 11625
@@ -255,9 +342,14 @@ spec:
               readOnly: true
             - name: data
               mountPath: /data
+            - name: history
+              mountPath: /history
       volumes:
         - name: config
           secret:
             secretName: gamma-core
         - name: data
           emptyDir: {}
+        - name: history
+          persistentVolumeClaim:
+            claimName: trial-history

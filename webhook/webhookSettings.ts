@@ -75,8 +75,18 @@ export const webhookVariables = {
     "",
   ),
   certificateNames: setting("CERTIFICATE_NAMES", hostNames, "further names in the certificate", ""),
-  address: setting("WEBHOOK_ADDRESS", listenAddress, "HTTPS, for the API server", "[::]:10250"),
-  health: setting("HEALTH_ADDRESS", listenAddress, "HTTP, for the kubelet and Prometheus", "[::]:8080"),
+  address: setting(
+    "WEBHOOK_ADDRESS",
+    listenAddress,
+    "where the webhook serves HTTPS to the API server",
+    "[::]:10250",
+  ),
+  health: setting(
+    "HEALTH_ADDRESS",
+    listenAddress,
+    "where the webhook serves health and metrics",
+    "[::]:8080",
+  ),
   logLevel: agentVariables.logLevel,
   drainDelay: setting(
     "DRAIN_DELAY",
@@ -95,7 +105,7 @@ export const webhookVariables = {
     remediation: setting(
       "REMEDIATION",
       choice("off", "evict"),
-      "evict validator pods without an agent, one at a time",
+      "off, or evict: evict validator pods without an agent, one at a time",
       "off",
     ),
     apiPorts: setting(
@@ -127,25 +137,25 @@ export const webhookVariables = {
     cluster: setting(
       "AGENT_CLUSTER_ROLE",
       nameOf("a ClusterRole"),
-      "lets agents read StellarNodes and EndpointSlices",
+      "ClusterRole that lets agents read StellarNodes and EndpointSlices",
       "stellar-peer-discovery-agent",
     ),
     peers: setting(
       "AGENT_PEERS_ROLE",
       nameOf("a Role"),
-      "lets agents use the ConfigMap and the Lease",
+      "Role that lets agents use the ConfigMap and the Lease",
       "stellar-peer-discovery-agent",
     ),
     list: setting(
       "AGENT_LIST_ROLE",
       optional(nameOf("a Role")),
-      "bound in place of AGENT_PEERS_ROLE, which then only names the bindings",
+      "Role that is bound in place of AGENT_PEERS_ROLE, which then only names the bindings",
       "",
     ),
     events: setting(
       "AGENT_EVENTS_ROLE",
       nameOf("a ClusterRole"),
-      "lets agents create Events",
+      "ClusterRole that lets agents create Events",
       "stellar-peer-discovery-agent-events",
     ),
   },

@@ -137,7 +137,7 @@ export function renderValidators(
       markup(
         "button",
         { type: "button", id: "problems", "aria-pressed": String(onlyProblems) },
-        `Needs attention (${troubled.length})`,
+        `Unhealthy or missing peers (${troubled.length})`,
       ),
     ),
     markup(

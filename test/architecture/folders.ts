@@ -71,7 +71,7 @@ export const folders: readonly Folder[] = [
   },
   {
     path: "cli",
-    holds: "`inject`, `explain`, `status`, `link`, `dashboard`",
+    holds: "the [commands](docs/cli.md), with a folder for each larger one",
     mayImport: ["lib/*", "webhook/inject", "webhook/policy", "webhook/provision/survey", "cli/page"],
   },
   { path: "cli/page", holds: "the dashboard in the browser", mayImport: ["lib/contract"] },

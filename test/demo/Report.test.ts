@@ -44,7 +44,7 @@ describe("the demo's report", () => {
     for (const columns of [60, 80]) {
       const text = await play({ isTTY: true, columns });
       for (const line of lines(text)) assert.ok(line.length <= columns, line);
-      assert.match(stripVTControlCharacters(text), /\(SIGTERM\).*…  held/);
+      assert.match(stripVTControlCharacters(text), /\(SIGTERM\).*…  passed/);
     }
     const written: string[] = [];
     new Report({ isTTY: true, columns: 20, write: (text) => written.push(text) }).command(long);

@@ -5,7 +5,7 @@ import { eventually } from "../lab/eventually.ts";
 /** One step of the demo: what was done, what changed because of it, and how long that took. */
 export interface StepResult {
   readonly step: string;
-  readonly held: boolean;
+  readonly passed: boolean;
   /** Milliseconds. */
   readonly took: number;
   /** The changes to show to the user. */
@@ -114,7 +114,7 @@ export class Report {
     this.say(`\n${String(this.results.length + 1).padStart(2)}. ${step}`, "bold");
     const changed: string[] = [];
     const start = performance.now();
-    let held = true;
+    let passed = true;
     let measured: number | undefined;
     try {
       measured = await act((line) => {
@@ -122,17 +122,17 @@ export class Report {
         this.say(`      ${line}`);
       });
     } catch (error) {
-      held = false;
+      passed = false;
       const cause = error instanceof Error && error.cause instanceof Error ? ` (${error.cause.message})` : "";
-      this.say(
-        `      DID NOT HOLD: ${error instanceof Error ? error.message : String(error)}${cause}`,
-        "red",
-      );
+      this.say(`      FAILED: ${error instanceof Error ? error.message : String(error)}${cause}`, "red");
     }
     const took = measured ?? performance.now() - start;
-    this.say(`    ${held ? "held" : "failed"} after ${(took / 1000).toFixed(2)} s`, held ? "green" : "red");
-    this.results.push({ step, held, took, changed });
-    return held;
+    this.say(
+      `    ${passed ? "passed" : "failed"} after ${(took / 1000).toFixed(2)} s`,
+      passed ? "green" : "red",
+    );
+    this.results.push({ step, passed, took, changed });
+    return passed;
   }
 
   /** Returns true if every step passed. */
@@ -140,13 +140,13 @@ export class Report {
     const names = this.results.map(({ step }, index) => `${String(index + 1).padStart(2)}. ${step}`);
     const width = Math.min(Math.max(...names.map((name) => name.length)), this.#columns - besides);
     this.#print(`\n${"step".padEnd(width)}  result      time`);
-    for (const [index, { held, took }] of this.results.entries()) {
+    for (const [index, { passed, took }] of this.results.entries()) {
       const name = shorten(names[index] ?? "", width).padEnd(width);
       const seconds = `${(took / 1000).toFixed(2).padStart(6)} s`;
-      this.#print(`${name}  ${held ? "held  " : "FAILED"}  ${seconds}`, held ? undefined : "red");
+      this.#print(`${name}  ${passed ? "passed" : "FAILED"}  ${seconds}`, passed ? undefined : "red");
     }
-    const failed = this.results.filter((result) => !result.held).length;
-    if (failed === 0) this.say(`\nAll ${this.results.length} steps held.`, "green");
+    const failed = this.results.filter((result) => !result.passed).length;
+    if (failed === 0) this.say(`\nAll ${this.results.length} steps passed.`, "green");
     else this.say(`\n${failed} of ${this.results.length} steps failed.`, "red");
     return failed === 0;
   }

@@ -21,7 +21,7 @@ import { runFaults, runSteps } from "./steps.ts";
 const help = `Usage: npm run demo -- [options]
 
 Plays the main job with the real webhook and real agents, and prints what each step
-changed and how long it took. Takes about a minute. Exit code 0 if every step held.
+changed and how long it took. Takes about a minute. Exit code 0 if every step passed.
 
   --keep                 leave everything running at the end, to look around; Ctrl-C ends it
   --faults               two steps more: the list broken by hand, three of four suspended; takes two minutes more
@@ -137,14 +137,14 @@ async function play(report: Report, options: Options): Promise<number> {
   let plane: Plane | undefined;
   let stage: Stage | undefined;
   let linked: readonly LinkedStage[] = [];
-  let held: boolean | undefined;
+  let passed: boolean | undefined;
   const runClusters = async (count: number): Promise<void> => {
     report.say(`Starting ${count} in-memory API servers and webhooks …`);
     const cores = await openCores(options, directory);
     const opening = openClusters({ cores, count, rendered, dist: folder("../../dist"), directory });
     linked = await report.during("until the webhooks are ready", opening);
     await runClusterSteps(linked, report);
-    held = report.summarize();
+    passed = report.summarize();
     if (options.keep) await interrupted;
   };
   const run = async (): Promise<void> => {
@@ -164,7 +164,7 @@ async function play(report: Report, options: Options): Promise<number> {
     await runSteps(stage, report, folder("../../examples"));
     await runRolloutStep(stage, report, folder("../../dist/cli.js"));
     if (options.faults) await runFaults(stage, report);
-    held = report.summarize();
+    passed = report.summarize();
     if (!options.keep) return;
     report.say("\nEverything goes on running. In another terminal:\n");
     for (const command of sampleCommands(stage, folder("../../dist/cli.js"))) report.command(command);
@@ -173,18 +173,18 @@ async function play(report: Report, options: Options): Promise<number> {
     await interrupted;
   };
   try {
-    await Promise.race([run(), interrupted.then(() => held ?? report.mute())]);
+    await Promise.race([run(), interrupted.then(() => passed ?? report.mute())]);
   } catch (error) {
-    held = false;
+    passed = false;
     throw error;
   } finally {
     await Promise.all(linked.map((each) => each.close()));
     await stage?.close();
     await plane?.close();
-    if (held === false) report.say(`Logs of all programs are in ${directory}`);
+    if (passed === false) report.say(`Logs of all programs are in ${directory}`);
     else await rm(directory, { recursive: true, force: true });
   }
-  return held === undefined ? 130 : held ? 0 : 1;
+  return passed === undefined ? 130 : passed ? 0 : 1;
 }
 
 const options = readOptions();

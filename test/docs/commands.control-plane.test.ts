@@ -21,6 +21,7 @@ const pages = [
   "charts/stellar-peer-discovery/README.md",
   "docs/upgrade.md",
   "docs/cli.md",
+  "docs/uninstall.md",
 ];
 
 const install =
@@ -52,6 +53,7 @@ function adminConnection(): KubeConnection {
 async function run({ commands, sees }: CommandBlock): Promise<void> {
   const text = commands
     .replaceAll(/\bNAMESPACE\b/g, "example")
+    .replaceAll(/\bFULLNAME\b/g, "stellar-peer-discovery")
     .replaceAll(/\$?\bREGISTRY\b/g, "registry.example");
   if (sees.length === 0) {
     await runCommands(plane, text);
@@ -117,7 +119,10 @@ describe("the commands of the documentation", { skip: plane.skip }, () => {
       const blocks = await read(page);
       it("has blocks that can be run here", () => assert.ok(blocks.some((block) => !whyNot(block))));
       for (const block of blocks) {
-        if (block === blocks[0] && block.commands.startsWith("helm upgrade"))
+        if (
+          block === blocks.find((one) => !whyNot(one)) &&
+          /^\s*helm (upgrade|uninstall)/.test(block.commands)
+        )
           it("is about a release that is there", async () => void (await runCommands(plane, install)));
         if (!whyNot(block)) it(`line ${block.line}: ${block.commands.split("\n")[0]}`, () => run(block));
       }

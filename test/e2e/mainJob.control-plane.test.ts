@@ -58,7 +58,7 @@ describe("the main job on a real kube-apiserver", { skip: control.skip }, () => 
   it("holds in every step, from the label to the killed leader", async () => {
     const report = new Report({ write: (text) => output.push(text) });
     await runSteps(stage, report, folder("../../examples"));
-    const failed = report.results.filter(({ held }) => !held).map(({ step }) => step);
+    const failed = report.results.filter(({ passed }) => !passed).map(({ step }) => step);
     assert.deepEqual(failed, [], output.join(""));
   });
 

@@ -21,7 +21,7 @@ it("the built webhook and agents do the main job, from the label to the killed l
     const output: string[] = [];
     const report = new Report({ write: (text) => output.push(text) });
     await runSteps(stage, report, path("../../examples"));
-    const failed = report.results.filter(({ held }) => !held).map(({ step }) => step);
+    const failed = report.results.filter(({ passed }) => !passed).map(({ step }) => step);
     assert.deepEqual(failed, [], output.join(""));
     assert.ok(report.results.length > 0);
   } finally {

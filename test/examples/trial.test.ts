@@ -26,6 +26,25 @@ async function configurations(file: string): Promise<ReadonlyMap<string, string>
   );
 }
 
+const withoutHistory = (text: string): string => text.replaceAll(/^ARTIFICIALLY_.*\n|\[HISTORY[^]*/gm, "");
+
+it("a late trial Core can read the archive of each of the first three, on a volume that outlives their pods", async () => {
+  for (const file of ["trial-validators.yaml", "trial-fourth-validator.yaml"]) {
+    const all = await configurations(file);
+    for (const [name, text] of all) {
+      for (const other of ["alpha", "beta", "gamma"]) {
+        assert.ok(text.includes(`get="cp /history/${other}/{0} {1}"`), `${name} reads ${other}`);
+        assert.equal(text.includes(`put="cp {0} /history/${other}/{1}"`), name === other);
+      }
+      // Cores that disagree on the length of a checkpoint can't read each other's archives.
+      assert.match(text, /^ARTIFICIALLY_ACCELERATE_TIME_FOR_TESTING=true$/m);
+    }
+    const manifests = await readFile(new URL(`../../examples/${file}`, import.meta.url), "utf8");
+    assert.equal(manifests.match(/mountPath: \/history$/gm)?.length, all.size);
+    assert.equal(manifests.match(/claimName: trial-history$/gm)?.length, all.size);
+  }
+});
+
 it("the validators for trying out are configured as the private networks of real Cores in these tests are", async () => {
   const three = await configurations("trial-validators.yaml");
   const all = new Map([...three, ...(await configurations("trial-fourth-validator.yaml"))]);
@@ -37,16 +56,18 @@ it("the validators for trying out are configured as the private networks of real
     const { x = "" } = createPublicKey(key).export({ format: "jwk" });
     return { name, seed, publicKey: encodeStrkey("publicKey", Buffer.from(x, "base64url")) };
   });
-  // Only tests must stay off the network; the examples keep Core's check of its clock.
+  // Only tests must stay off the network; the examples keep Core's check of its clock. Only the examples have archives.
   for (const identity of identities)
     assert.equal(
-      all.get(identity.name),
-      coreConfiguration({
-        identity,
-        quorum: identities.slice(0, 3),
-        passphrase: "stellar-peer-discovery trial",
-        httpPort: 11_626,
-        peerPort: 11_625,
-      }).replace('NTP_DRIFT_CHECK_SERVER=""\n', ""),
+      withoutHistory(all.get(identity.name) ?? ""),
+      withoutHistory(
+        coreConfiguration({
+          identity,
+          quorum: identities.slice(0, 3),
+          passphrase: "stellar-peer-discovery trial",
+          httpPort: 11_626,
+          peerPort: 11_625,
+        }),
+      ).replace('NTP_DRIFT_CHECK_SERVER=""\n', ""),
     );
 });

@@ -42,7 +42,7 @@ it("the package, installed outside the checkout, does the main job", { skip: con
     const output: string[] = [];
     const report = new Report({ write: (text) => output.push(text) });
     await runSteps(staged, report, resolve("examples"));
-    assert.ok(report.results.length > 0 && report.results.every(({ held }) => held), output.join(""));
+    assert.ok(report.results.length > 0 && report.results.every(({ passed }) => passed), output.join(""));
   } finally {
     await stage?.close();
     await rm(scratch, { recursive: true, force: true });

@@ -1,4 +1,4 @@
-/** Released names that could not stay as they were. docs/upgrade.md must list each. */
+/** Released names that could not stay as they were. docs/upgrade-from-0.1.md must list each. */
 export interface Exception {
   /** The only release whose record it overrides. */
   readonly release: string;

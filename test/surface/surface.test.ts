@@ -50,7 +50,7 @@ describe("the public surface", () => {
   });
 
   it("has each exception on the upgrade page", async () => {
-    const page = await readFile("docs/upgrade.md", "utf8");
+    const page = await readFile("docs/upgrade-from-0.1.md", "utf8");
     const listed = new Set([...page.matchAll(/`([^`\n]+)`/g)].flatMap(([, code = ""]) => expand(code)));
     const names = exceptions.flatMap((exception) => Object.values(exception.names).flat());
     assert.deepEqual(

@@ -111,8 +111,9 @@ async function upgradeScenario(scene: UpgradeScene, release: Release, certManage
 
 /** The commands that the upgrade page gives for after a rollback. */
 async function readCleanup(): Promise<string> {
-  const page = await readFile(new URL("../../docs/upgrade.md", import.meta.url), "utf8");
-  const [, commands = ""] = /### After a rollback to 0eaf7cd\n[^]*?```sh\n([^]*?)```/.exec(page) ?? [];
+  const page = await readFile(new URL("../../docs/upgrade-from-0.1.md", import.meta.url), "utf8");
+  const [, commands = ""] =
+    /### After a rollback to the first 0\.1\.0\n[^]*?```sh\n([^]*?)```/.exec(page) ?? [];
   return commands.replaceAll("FULLNAME", releaseName);
 }
 

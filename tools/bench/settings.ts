@@ -31,7 +31,8 @@ export function readCount(option: string, text: string): number {
 
 /** Throws if an option has no valid number. */
 export function readSettings(given: Given) {
-  const one = (name: keyof typeof sizeOptions, usual: string): number => readCount(name, given[name] ?? usual);
+  const one = (name: keyof typeof sizeOptions, usual: string): number =>
+    readCount(name, given[name] ?? usual);
   const many = (name: keyof typeof sizeOptions, usual: string): readonly number[] =>
     (given[name] ?? usual).split(",").map((text) => readCount(name, text));
   return {

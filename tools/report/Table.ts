@@ -51,7 +51,9 @@ export function renderReportTable(table: Table, result: PartResult): string | un
   const body = rows.flatMap((row) => {
     const cells = columns.map((column) => cellOf(result, row, column));
     const texts = cells.map((cell) => cell?.text ?? "");
-    return cells.some(Boolean) ? [[row.label, ...texts, ...(compares ? [compare(cells[0], cells[1])] : [])]] : [];
+    return cells.some(Boolean)
+      ? [[row.label, ...texts, ...(compares ? [compare(cells[0], cells[1])] : [])]]
+      : [];
   });
   if (body.length === 0) return undefined;
   return markdownTable([[corner, ...heads, ...(compares ? [`${heads[0]} ÷ ${heads[1]}`] : [])], ...body]);

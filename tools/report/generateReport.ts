@@ -48,7 +48,8 @@ export async function generateReport(results: Results): Promise<readonly Generat
   const drawn = drawChart(results["webhook"]);
   const parts = Object.keys(tables).map((part) => {
     const shown = tablesOf(part, results[part]);
-    const picture = part === "webhook" && drawn !== undefined ? [`![The same table as bars](${chart.name})`] : [];
+    const picture =
+      part === "webhook" && drawn !== undefined ? [`![The same table as bars](${chart.name})`] : [];
     const missing = `No saved run has ${leastSamples} samples of these figures. \`npm run bench -- ${part}\` measures them.`;
     const text = shown.length === 0 ? missing : [...shown, ...picture].join("\n\n");
     return { name: `${part} figures`, source, text };

@@ -97,7 +97,10 @@ function cli({ figures }: PartResult): readonly Table[] {
 }
 
 function rollout(result: PartResult): readonly Table[] {
-  const columns = ["all trust all", "all trust a top tier"].map((of) => ({ ...program(of), what: "one pass" }));
+  const columns = ["all trust all", "all trust a top tier"].map((of) => ({
+    ...program(of),
+    what: "one pass",
+  }));
   return [{ corner: "validators", columns, rows: bySize(result) }];
 }
 

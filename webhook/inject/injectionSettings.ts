@@ -58,16 +58,21 @@ export const injectionVariables = {
     cpuLimit: setting(
       "AGENT_CPU_LIMIT",
       quantity,
-      "only for pods whose containers all have CPU limits",
+      "the agent's CPU limit, in pods whose containers all have one",
       "100m",
     ),
     memoryRequest: setting("AGENT_MEMORY_REQUEST", quantity, "the agent's memory request", "64Mi"),
     memoryLimit: setting("AGENT_MEMORY_LIMIT", quantity, "the agent's memory limit", "128Mi"),
-    storageRequest: setting("AGENT_EPHEMERAL_STORAGE_REQUEST", quantity, "goes with the limit below", "32Mi"),
+    storageRequest: setting(
+      "AGENT_EPHEMERAL_STORAGE_REQUEST",
+      quantity,
+      "the agent's storage request, if it gets a storage limit",
+      "32Mi",
+    ),
     storageLimit: setting(
       "AGENT_EPHEMERAL_STORAGE_LIMIT",
       quantity,
-      "only for pods whose containers all have such limits",
+      "the agent's storage limit, in pods whose containers all have one",
       "128Mi",
     ),
   },
@@ -97,7 +102,7 @@ export const injectionVariables = {
   sidecarMode: setting(
     "SIDECAR_MODE",
     choice("auto", "native", "container"),
-    "the kind of container that the agent runs in",
+    "the agent's kind of container: auto, native (a native sidecar), container",
     "auto",
   ),
   rejectInvalid: setting(

@@ -22,14 +22,23 @@ function measured(what: string, values: Record<string, number[]>): PartResult {
 
 const rows = [{ label: "start", what: "start" }];
 
-const table = { corner: "", compares: true, rows, columns: ["own", "rival"].map((of) => ({ label: of, of })) } as const;
+const table = {
+  corner: "",
+  compares: true,
+  rows,
+  columns: ["own", "rival"].map((of) => ({ label: of, of })),
+} as const;
 
-const render = (own: number[], rival: number[]) => renderReportTable(table, measured("start", { own, rival }));
+const render = (own: number[], rival: number[]) =>
+  renderReportTable(table, measured("start", { own, rival }));
 
 const five = (least: number) => [0, 1, 2, 3, 4].map((step) => least + step);
 
 it("a figure has two digits and its spread", () => {
-  assert.match(render([1_838, 1_252, 2_033, 1_700, 1_900], five(0)) ?? "", /1,800 s \(1,300–2,000\) \| 2\.0 s \(0–4\.0\)/);
+  assert.match(
+    render([1_838, 1_252, 2_033, 1_700, 1_900], five(0)) ?? "",
+    /1,800 s \(1,300–2,000\) \| 2\.0 s \(0–4\.0\)/,
+  );
 });
 
 it("a loss is named like a win, and neither if the samples overlap", () => {

@@ -5,7 +5,7 @@ import { drawRecording } from "../../../tools/scripts/recording/drawRecording.ts
 const lines = [
   { text: " 1. an operator labels a namespace", at: 0 },
   { text: "      <peers> & more", at: 0.5 },
-  { text: "    held after 0.50 s", at: 60 },
+  { text: "    passed after 0.50 s", at: 60 },
 ];
 
 describe("a recording", () => {
@@ -13,7 +13,7 @@ describe("a recording", () => {
     const svg = drawRecording(lines);
     assert.equal(drawRecording(lines), svg);
     assert.match(svg, /&lt;peers&gt; &amp; more/);
-    assert.match(svg, /class="held">.*held after/);
+    assert.match(svg, /class="passed">.*passed after/);
     assert.match(svg, /class="step">.*an operator labels/);
   });
 

@@ -100,7 +100,12 @@ export async function measureCli({ rounds }: { readonly rounds: number }): Promi
     return [
       { ...figure, what: "start", unit: "s", values: version.map(({ seconds }) => seconds) },
       { ...all, what: "status", unit: "s", values: status.map(({ seconds }) => seconds) },
-      { ...all, what: "peak resident memory of status", unit: "MB", values: status.map(({ memory }) => memory) },
+      {
+        ...all,
+        what: "peak resident memory of status",
+        unit: "MB",
+        values: status.map(({ memory }) => memory),
+      },
     ];
   } finally {
     await server.close();

@@ -98,7 +98,11 @@ function figuresOf(
   const parts = Object.entries(fault === "undisturbed" ? stages : {});
   return [
     { ...figure, what: `until all are connected${suffix}`, values: slowest },
-    { ...figure, what: `change to connected${suffix}`, values: connected.map(({ authenticated }) => authenticated) },
+    {
+      ...figure,
+      what: `change to connected${suffix}`,
+      values: connected.map(({ authenticated }) => authenticated),
+    },
     ...parts.map(([stage, read]) => ({ ...figure, what: stage, values: connected.map(read) })),
   ];
 }

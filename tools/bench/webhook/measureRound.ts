@@ -54,7 +54,9 @@ export async function measureRound(
     })),
   );
   const loads = [...plan.reviews].flatMap(([size, review]) =>
-    plan.loads.filter((load) => load.size === size).map((load) => ({ ...load, review, seconds: plan.seconds })),
+    plan.loads
+      .filter((load) => load.size === size)
+      .map((load) => ({ ...load, review, seconds: plan.seconds })),
   );
   const first = round % entrants.length;
   const turns = [...entrants.slice(first), ...entrants.slice(0, first)];

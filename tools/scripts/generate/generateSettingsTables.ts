@@ -42,7 +42,7 @@ export async function generateSettingsTables(): Promise<readonly GeneratedFile[]
     {
       name: "webhook",
       source: "webhook/webhookSettings.ts",
-      text: table(webhookVariables, { default: fallbackOf }),
+      text: table(webhookVariables, { default: fallbackOf, meaning }),
     },
   ]);
 }

@@ -55,6 +55,11 @@ function cell(text: string): string {
   return text.replaceAll("|", "\\|").replaceAll("<", "&lt;");
 }
 
+/** A comment is plain text, in which Markdown would take `__name__` for a bold word. Code spans stay as they are. */
+function prose(text: string): string {
+  return cell(text).replaceAll(/`[^`]*`|[_*]/g, (match) => (match.length === 1 ? `\\${match}` : match));
+}
+
 function list(texts: readonly string[]): string {
   return texts.map((text) => `\`${cell(text)}\``).join(", ");
 }
@@ -64,7 +69,7 @@ function row(comment: string, values: readonly ChartValue[]): string {
   const names = values.map(({ path: name }) => name);
   const defaults = values.map(({ fallback }) => fallback).filter((fallback) => fallback !== "");
   const distinct = [...new Set(defaults)];
-  return `| ${list(names)} | ${list(distinct.length === 1 ? distinct : defaults)} | ${cell(comment)} |`;
+  return `| ${list(names)} | ${list(distinct.length === 1 ? distinct : defaults)} | ${prose(comment)} |`;
 }
 
 /** The chart's README with its table of values. Throws if the markers are missing or a value has no comment. */

@@ -20,18 +20,18 @@ const style = `
   .ground { fill: #f6f8fa; stroke: #d0d7de }
   text { font: 12px ui-monospace, SFMono-Regular, Menlo, Consolas, "DejaVu Sans Mono", monospace; fill: #1f2328; white-space: pre }
   .step { font-weight: 700 }
-  .held { fill: #116329 }
+  .passed { fill: #116329 }
   .failed { fill: #a40e26 }
   @media (prefers-color-scheme: dark) {
     .ground { fill: #0d1117; stroke: #30363d }
     text { fill: #e6edf3 }
-    .held { fill: #56d364 }
+    .passed { fill: #56d364 }
     .failed { fill: #ff7b72 }
   }`;
 
 function classOf(text: string): string {
-  if (/^\s*\d+\. .*\bheld\b/.test(text) || /^\s+held after|^All /.test(text)) return ' class="held"';
-  if (/FAILED|failed after|DID NOT HOLD/.test(text)) return ' class="failed"';
+  if (/^\s*\d+\. .*\bpassed\b/.test(text) || /^\s+passed after|^All /.test(text)) return ' class="passed"';
+  if (/FAILED|failed after/.test(text)) return ' class="failed"';
   return /^\s*\d+\. /.test(text) ? ' class="step"' : "";
 }
 
