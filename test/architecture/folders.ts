@@ -71,7 +71,8 @@ export const folders: readonly Folder[] = [
   },
   {
     path: "cli",
-    holds: "the [commands](docs/cli.md), with a folder for each larger one",
+    holds:
+      "`inject`, `explain`, `status`, `check`, `rollout`, `link`, `dashboard`, `bug-report`, and smaller commands",
     mayImport: ["lib/*", "webhook/inject", "webhook/policy", "webhook/provision/survey", "cli/page"],
   },
   { path: "cli/page", holds: "the dashboard in the browser", mayImport: ["lib/contract"] },
