@@ -40,3 +40,9 @@ it("sets the given number of outbound connections and the preferred peers", () =
   assert.match(configured, /^TARGET_PEER_CONNECTIONS=2$/m);
   assert.match(configured, /^PREFERRED_PEER_KEYS=\["Gbeta","Ggamma"\]$/m);
 });
+
+it("requires an outside validator beside an inner set of the quorum", () => {
+  const text = coreConfiguration({ identity: identity("alpha"), ...rest, outside: identity("omega") });
+  assert.match(text, /^\[QUORUM_SET\]\nTHRESHOLD_PERCENT=100\nVALIDATORS=\["Gomega omega"\]$/m);
+  assert.match(text, /^\[QUORUM_SET\.own\]\nTHRESHOLD_PERCENT=66\nVALIDATORS=\["\$alpha", /m);
+});

@@ -14,6 +14,8 @@ export interface CoreConfiguration {
   readonly quorum: readonly CoreIdentity[];
   /** The percentage of the quorum set that must agree. Defaults to two thirds. Core's own default is 67. */
   readonly thresholdPercent?: number;
+  /** A validator that must agree as well. `quorum` and `thresholdPercent` then describe an inner set beside it. */
+  readonly outside?: CoreIdentity;
   readonly passphrase: string;
   readonly httpPort: number;
   readonly peerPort: number;
@@ -45,8 +47,8 @@ export interface CoreConfiguration {
  * eight minutes' worth by default.
  */
 export function coreConfiguration(configuration: CoreConfiguration): string {
-  const { identity, quorum, passphrase, httpPort, peerPort } = configuration;
-  const { thresholdPercent = 66, remembers = 100, logFile = "" } = configuration;
+  const { identity, passphrase, httpPort, peerPort } = configuration;
+  const { remembers = 100, logFile = "" } = configuration;
   const { knownPeers = [], publicHttp = false, watcher = false } = configuration;
   const optional = Object.entries({
     TARGET_PEER_CONNECTIONS: configuration.outboundSlots,
@@ -55,9 +57,6 @@ export function coreConfiguration(configuration: CoreConfiguration): string {
     PREFERRED_PEERS: configuration.preferredPeers,
     PREFERRED_PEERS_ONLY: configuration.preferredOnly,
   }).flatMap(([name, value]) => (value === undefined ? [] : `${name}=${JSON.stringify(value)}\n`));
-  const validators = quorum.map(({ name, publicKey }) =>
-    publicKey === identity.publicKey ? `"$${name}"` : `"${publicKey} ${name}"`,
-  );
   return `HTTP_PORT=${httpPort}
 PUBLIC_HTTP_PORT=${publicHttp}
 PEER_PORT=${peerPort}
@@ -74,13 +73,21 @@ FAILURE_SAFETY=0
 MAX_SLOTS_TO_REMEMBER=${remembers}
 KNOWN_PEERS=${JSON.stringify(knownPeers)}
 ${optional.join("")}
-[QUORUM_SET]
-THRESHOLD_PERCENT=${thresholdPercent}
-VALIDATORS=[${validators.join(", ")}]
-
+${quorumSet(configuration)}
 [HISTORY.none]
 get="cp /nonexistent/{0} {1}"
 `;
+}
+
+function quorumSet({ identity, outside, quorum, thresholdPercent = 66 }: CoreConfiguration): string {
+  const table = (title: string, percent: number, members: readonly CoreIdentity[]): string => {
+    const validators = members.map(({ name, publicKey }) =>
+      publicKey === identity.publicKey ? `"$${name}"` : `"${publicKey} ${name}"`,
+    );
+    return `[${title}]\nTHRESHOLD_PERCENT=${percent}\nVALIDATORS=[${validators.join(", ")}]\n`;
+  };
+  if (!outside) return table("QUORUM_SET", thresholdPercent, quorum);
+  return `${table("QUORUM_SET", 100, [outside])}\n${table("QUORUM_SET.own", thresholdPercent, quorum)}`;
 }
 
 /** Generates a key pair, as `stellar-core gen-seed` does. */

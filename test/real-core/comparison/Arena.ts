@@ -9,10 +9,10 @@ interface ArenaOptions extends Omit<WorldOptions, "number" | "run"> {
   readonly say: (line: string) => void;
 }
 
-/** Milliseconds between the starts of two worlds. Starting is most of their work. */
+/** Milliseconds between the starts of two ordinary worlds. Starting is most of their work. */
 const apart = 2_500;
 
-/** Worlds that run at a time. Their 300 Cores keep most of one processor busy; with more, times mean nothing. */
+/** Ordinary worlds that run at a time. Their 300 Cores keep most of one processor busy; with more, times mean nothing. */
 const mostAtOnce = 30;
 
 function messageOf(error: unknown): string {
@@ -28,7 +28,8 @@ function brief(_key: string, value: unknown): unknown {
 export class Arena {
   readonly #options: ArenaOptions;
   readonly #worlds: Promise<unknown>[] = [];
-  #started = 0;
+  #runningWeight = 0;
+  #lastWeight = 1;
   #ended = 0;
   #lastTurn = Promise.resolve();
 
@@ -47,10 +48,10 @@ export class Arena {
   }
 
   async #compare({ name, play }: Comparison): Promise<Outcome> {
-    const repeat: Repeat = (side, playSide) =>
+    const repeat: Repeat = (side, playSide, weight = 1) =>
       Promise.all(
         Array.from({ length: this.#options.runs }, (_, run) => {
-          const world = this.#playWorld(join(name, `${side}-${run + 1}`), run, playSide);
+          const world = this.#playWorld(join(name, `${side}-${run + 1}`), run, weight, playSide);
           this.#worlds.push(world);
           return world;
         }),
@@ -63,20 +64,23 @@ export class Arena {
     }
   }
 
-  async #awaitRoom(): Promise<void> {
-    do await delay(apart, undefined, { signal: this.#options.signal });
-    while (this.#started - this.#ended >= mostAtOnce);
-    this.#started += 1;
+  async #awaitRoom(weight: number): Promise<void> {
+    const { signal } = this.#options;
+    await delay(apart * this.#lastWeight, undefined, { signal });
+    while (this.#runningWeight + weight > mostAtOnce) await delay(apart, undefined, { signal });
+    this.#runningWeight += weight;
+    this.#lastWeight = weight;
   }
 
   async #playWorld<Result>(
     name: string,
     run: number,
+    weight: number,
     play: (world: World) => Promise<Result>,
   ): Promise<Result> {
     const { directory, say, signal } = this.#options;
     const number = this.#worlds.length + 1;
-    await (this.#lastTurn = this.#lastTurn.then(() => this.#awaitRoom()));
+    await (this.#lastTurn = this.#lastTurn.then(() => this.#awaitRoom(weight)));
     const world = new World({ ...this.#options, number, run, directory: join(directory, name) });
     try {
       const result = await play(world);
@@ -89,6 +93,7 @@ export class Arena {
       throw new Error(message, { cause: error });
     } finally {
       this.#ended += 1;
+      this.#runningWeight -= weight;
       await world.close();
     }
   }

@@ -1,20 +1,26 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { names } from "../../../lib/contract/names.ts";
+import { labels, names } from "../../../lib/contract/names.ts";
 import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
 import { systemClock } from "../../../lib/runtime/Clock.ts";
 import { objects } from "../../lab/fixtures/objects.ts";
 import { MemoryApi } from "../../lab/memory-api/MemoryApi.ts";
 import { MemoryApiServer } from "../../lab/memory-api/MemoryApiServer.ts";
-import { openPeersObjects } from "../../lab/memory-api/openNamespace.ts";
+import { openNamespace, openPeersObjects } from "../../lab/memory-api/openNamespace.ts";
 import { MountedConfigMap } from "../../lab/stage/MountedConfigMap.ts";
 import { MountedLists } from "../../lab/stage/MountedLists.ts";
 import { routerAddress } from "./Host.ts";
 
-export const namespace = "val";
+/** Both are enabled. */
+export const namespaces = { own: "val", neighbors: "neighbors" } as const;
 
 /** Milliseconds until the kubelet updates a mounted list. A real one took 60 to 89 s. */
 const syncDelay = 60_000;
+
+export interface NodeName {
+  readonly namespace: string;
+  readonly name: string;
+}
 
 export interface Endpoint {
   readonly ip: string;
@@ -47,7 +53,8 @@ export class Cluster {
 
   static async open(directory: string): Promise<Cluster> {
     const api = new MemoryApi({ clock: systemClock });
-    await openPeersObjects(api, namespace);
+    await openPeersObjects(api, namespaces.own);
+    await openNamespace(api, namespaces.neighbors, { [labels.injection]: "enabled" });
     const server = await MemoryApiServer.start({ api, host: routerAddress });
     const cluster = new Cluster(api, server, directory);
     await writeFile(cluster.#kubeconfig, server.kubeconfig("admin"), { mode: 0o600 });
@@ -57,17 +64,18 @@ export class Cluster {
 
   /** The variables that lead an agent to this cluster. */
   get environment(): Readonly<Record<string, string>> {
-    return { KUBECONFIG: this.#kubeconfig, PEERS_DIR: this.#mount.directory, POD_NAMESPACE: namespace };
+    return { KUBECONFIG: this.#kubeconfig, PEERS_DIR: this.#mount.directory };
   }
 
   /** Creates a StellarNode that has no pod yet. */
-  async add(name: string, advertise: string | undefined): Promise<void> {
-    const node = objects.node(name, advertise === undefined ? {} : { advertise });
-    for (const object of [node, objects.slice(name, [])]) await this.#api.create<KubeObject>(object, call());
+  async add({ name, namespace }: NodeName, advertise: string | undefined): Promise<void> {
+    const node = objects.node(name, { namespace, ...(advertise !== undefined && { advertise }) });
+    for (const object of [node, objects.slice(name, [], { namespace })])
+      await this.#api.create<KubeObject>(object, call());
   }
 
   /** Shows a validator's pod in its slice, or none. Pods are never ready, which agents must not wait for. */
-  async show(name: string, pod: Endpoint | undefined): Promise<void> {
+  async show({ name, namespace }: NodeName, pod: Endpoint | undefined): Promise<void> {
     const { apiVersion, kind } = objects.slice(name, []);
     const endpoints = (pod ? [pod] : []).map(({ ip, terminating = false, uid }) => ({
       addresses: [ip],

@@ -26,12 +26,12 @@ function hasEnded(child: ChildProcess): boolean {
 /** A pod or a machine: a network namespace with one address and a link to the router. It ends with its processes. */
 export class Host {
   readonly ip: string;
-  /** Programs that ended before the host did, with their exit codes. */
+  /** Programs that ended unasked, with their exit codes. */
   readonly crashes: string[] = [];
   readonly #link: string;
   readonly #holder: ChildProcess;
   readonly #programs: ChildProcess[] = [];
-  #ending = false;
+  readonly #askedToEnd = new Set<ChildProcess>();
 
   private constructor(ip: string, link: string, holder: ChildProcess) {
     this.ip = ip;
@@ -63,23 +63,29 @@ export class Host {
 
   run({ command, directory, environment, log }: Program): void {
     const output = openSync(log, "a");
-    const child = spawn("nsenter", [...this.#enter, ...command], {
+    // This process holds the stopwatch and is the API server, so it must not wait behind hundreds of programs.
+    const child = spawn("nice", ["nsenter", ...this.#enter, ...command], {
       cwd: directory,
       env: { PATH: process.env["PATH"], ...environment },
       stdio: ["ignore", output, output],
     });
     closeSync(output);
     child.once("exit", (code, signal) => {
-      if (!this.#ending) this.crashes.push(`the program of ${log} ended with ${code ?? signal}`);
+      if (!this.#askedToEnd.has(child))
+        this.crashes.push(`the program of ${log} ended with ${code ?? signal}`);
     });
     this.#programs.push(child);
   }
 
   /** Ends its programs as the kubelet does, so their sockets close. */
-  async stop(): Promise<void> {
+  async stopPrograms(): Promise<void> {
     const last = setTimeout(() => void this.#end(this.#programs, "SIGKILL"), 30_000);
     await this.#end(this.#programs, "SIGTERM");
     clearTimeout(last);
+  }
+
+  async stop(): Promise<void> {
+    await this.stopPrograms();
     await this.kill();
   }
 
@@ -98,7 +104,7 @@ export class Host {
   }
 
   async #end(children: readonly ChildProcess[], signal: NodeJS.Signals): Promise<void> {
-    this.#ending = true;
+    for (const child of children) this.#askedToEnd.add(child);
     const running = children.filter((child) => !hasEnded(child));
     const exits = running.map((child) => once(child, "exit"));
     for (const child of running) child.kill(signal);

@@ -59,9 +59,15 @@ export class HostedCore {
     return new HostedCore(binary, directory, settings.identity.publicKey);
   }
 
+  /** Where it runs, or last did. */
+  get ip(): string {
+    if (!this.#host) throw new Error("Core has not started");
+    return this.#host.ip;
+  }
+
   /** Where it listens for peers, or last did. */
   get address(): string {
-    return `${this.#host?.ip}:${peerPort}`;
+    return `${this.ip}:${peerPort}`;
   }
 
   start(host: Host): void {
@@ -72,8 +78,7 @@ export class HostedCore {
 
   /** The body of its answer to an admin command. Rejects if there is none within ten seconds. */
   async ask(command: string): Promise<string> {
-    if (!this.#host) throw new Error("Core has not started");
-    const socket = connect({ host: this.#host.ip, port: httpPort, signal: AbortSignal.timeout(10_000) });
+    const socket = connect({ host: this.ip, port: httpPort, signal: AbortSignal.timeout(10_000) });
     await once(socket, "connect");
     socket.write(`GET ${command} HTTP/1.0\r\n\r\n`);
     const answer = await text(socket);
@@ -84,6 +89,12 @@ export class HostedCore {
   async peers(): Promise<Peers> {
     const { authenticated_peers: peers } = await this.#read<PeersAnswer>("/peers?fullkeys=true");
     return { inbound: peers?.inbound ?? [], outbound: peers?.outbound ?? [] };
+  }
+
+  /** Whether it shows this Core among its authenticated peers. */
+  async hasPeer({ key }: HostedCore): Promise<boolean> {
+    const { inbound, outbound } = await this.peers();
+    return [...inbound, ...outbound].some(({ id }) => id === key);
   }
 
   /** The state is empty and the ledger 0 while it is down or boots. */
@@ -108,6 +119,7 @@ export class HostedCore {
   }
 
   async #read<T>(command: string): Promise<Partial<T>> {
-    return JSON.parse(await this.ask(command).catch(() => "{}")) as Partial<T>;
+    // A Core that stops may close the connection without an answer.
+    return JSON.parse((await this.ask(command).catch(() => "")) || "{}") as Partial<T>;
   }
 }

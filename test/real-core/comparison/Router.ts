@@ -50,8 +50,7 @@ export class Router {
     ];
     await runCommand(["ip", "-batch", "-"], { stdin: `${commands.join("\n")}\n` });
     await writeFile("/proc/sys/net/ipv4/ip_forward", "1");
-    for (const match of refusedCalls)
-      await iptables("-A", "FORWARD", ...match, "-p", "tcp", "--syn", "-j", "REJECT");
+    for (const match of refusedCalls) await refuseCalls(match);
     const files = { hosts: "\n".repeat(hostsBytes), "nsswitch.conf": "hosts: files\n" };
     for (const [name, text] of Object.entries(files)) {
       await writeFile(join(directory, name), text);
@@ -76,6 +75,27 @@ export class Router {
     else this.#backends.set(service, backend);
   }
 
+  /** Lets one host call another, whatever their kinds. */
+  async allow(from: string, to: string): Promise<void> {
+    await iptables("-I", "FORWARD", "-s", from, "-d", to, "-j", "ACCEPT");
+  }
+
+  /** Refuses a host's calls to other hosts, as a NetworkPolicy may. It still accepts calls. */
+  async forbidCalls(from: string): Promise<void> {
+    await refuseCalls(["-s", from]);
+  }
+
+  /** Drops all that a host sends to other hosts until `act` settles. This process still reaches it. */
+  async mute(ip: string, act: () => Promise<void>): Promise<void> {
+    const rule = ["FORWARD", "-s", ip, "-j", "DROP"];
+    await iptables("-I", ...rule);
+    try {
+      await act();
+    } finally {
+      await iptables("-D", ...rule);
+    }
+  }
+
   /** Points a DNS name at `ip`, or removes it. No cache delays that. */
   async name(name: string, ip: string | undefined): Promise<void> {
     if (ip === undefined) this.#names.delete(name);
@@ -88,6 +108,10 @@ export class Router {
       await file.close();
     }
   }
+}
+
+async function refuseCalls(match: readonly string[]): Promise<void> {
+  await iptables("-A", "FORWARD", ...match, "-p", "tcp", "--syn", "-j", "REJECT");
 }
 
 async function iptables(...rule: readonly string[]): Promise<void> {

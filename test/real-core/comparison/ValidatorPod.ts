@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { join } from "node:path";
 import type { AgentStatus } from "../../../lib/contract/status/AgentStatus.ts";
-import type { Cluster } from "./Cluster.ts";
+import type { Cluster, NodeName } from "./Cluster.ts";
 import type { Host } from "./Host.ts";
 import type { HostedCore } from "./HostedCore.ts";
 import type { Router } from "./Router.ts";
@@ -17,11 +17,10 @@ export interface Agents {
   /** The path of the bundled agent. */
   readonly program: string;
   readonly cluster: Cluster;
-  readonly dropPeers: "auto" | "never";
+  readonly dropPeers: "auto" | "dead" | "never";
 }
 
-interface ValidatorPodOptions extends StableAddresses {
-  readonly name: string;
+interface ValidatorPodOptions extends NodeName, StableAddresses {
   readonly core: HostedCore;
   readonly directory: string;
   readonly router: Router;
@@ -49,19 +48,33 @@ export class ValidatorPod {
 
   /** Creates a pod in which nothing runs yet, and points the API, the ClusterIP and the DNS name at it. */
   async schedule(): Promise<void> {
-    const { agents, newHost } = this.#options;
-    const [host, uid] = [await newHost(), randomUUID()];
-    this.#pod = { host, uid };
+    await this.scheduleUnreported();
+    await this.report();
+  }
+
+  /** The same, but the API does not show the pod until `report` is called. */
+  async scheduleUnreported(): Promise<void> {
+    const host = await this.#options.newHost();
+    this.#pod = { host, uid: randomUUID() };
     await this.#route(host.ip);
-    await agents?.cluster.show(this.name, { ip: host.ip, uid });
+  }
+
+  async report(): Promise<void> {
+    const { host, uid } = this.#current;
+    await this.#options.agents?.cluster.show(this.#options, { ip: host.ip, uid });
+  }
+
+  /** The current pod can no longer call other pods. */
+  async forbidCalls(): Promise<void> {
+    await this.#options.router.forbidCalls(this.#current.host.ip);
   }
 
   /** Does nothing for Core alone. */
   startAgent(): void {
-    const { agents, directory } = this.#options;
+    const { agents, directory, namespace } = this.#options;
     if (!agents) return;
     const { host, uid } = this.#current;
-    const pod = { POD_NAME: `${this.name}-0`, POD_UID: uid, POD_IP: host.ip };
+    const pod = { POD_NAME: `${this.name}-0`, POD_NAMESPACE: namespace, POD_UID: uid, POD_IP: host.ip };
     host.run({
       command: [process.execPath, ...nodeFlags, agents.program],
       directory,
@@ -85,9 +98,9 @@ export class ValidatorPod {
     const { host, uid } = this.#current;
     const cluster = this.#options.agents?.cluster;
     this.#pod = undefined;
-    await cluster?.show(this.name, { ip: host.ip, uid, terminating: true });
+    await cluster?.show(this.#options, { ip: host.ip, uid, terminating: true });
     await Promise.all([this.#route(undefined), host.stop()]);
-    await cluster?.show(this.name, undefined);
+    await cluster?.show(this.#options, undefined);
   }
 
   /** Its node is lost: the pod's sockets never close, and the API shows it until the next one is scheduled. */

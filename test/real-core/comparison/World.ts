@@ -4,9 +4,10 @@ import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { knownPassphrases } from "../../../lib/contract/networks.ts";
 import { type CoreIdentity, makeCoreIdentity } from "../../lab/real-core/coreConfiguration.ts";
-import { Cluster } from "./Cluster.ts";
+import { Cluster, namespaces } from "./Cluster.ts";
 import type { Host } from "./Host.ts";
 import { type CoreSettings, HostedCore, peerPort } from "./HostedCore.ts";
+import { Outsider } from "./Outsider.ts";
 import { ranges, type Router } from "./Router.ts";
 import { type Agents, type StableAddresses, ValidatorPod } from "./ValidatorPod.ts";
 
@@ -14,7 +15,7 @@ import { type Agents, type StableAddresses, ValidatorPod } from "./ValidatorPod.
 export const passphrase = knownPassphrases.get("testnet") ?? "";
 
 /** Follows a quorum that does not exist. Such a Core holds a slot like any other, for a third of the processor time. */
-const idle = { quorum: [makeCoreIdentity("absent")] };
+export const idle = { quorum: [makeCoreIdentity("absent")] };
 
 export interface WorldOptions {
   /** From 1 to 255: the third byte of its addresses. */
@@ -60,7 +61,8 @@ export class World {
   readonly #ending = new AbortController();
   readonly #signal: AbortSignal;
   #addresses = 0;
-  #cluster: Cluster | undefined;
+  #members = 0;
+  #agents: Agents | undefined;
   #quorum: Quorum = { quorum: [] };
 
   constructor(options: WorldOptions) {
@@ -71,44 +73,56 @@ export class World {
 
   /** Starts the public peers, and schedules the validators' pods, in which nothing runs yet. */
   async populate(fleet: Fleet): Promise<void> {
-    const { agent: program, directory, number, router } = this.#options;
+    const { agent: program, directory } = this.#options;
     await mkdir(directory, { recursive: true });
-    const members = Array.from({ length: fleet.count }, (_, index) => ({
-      ...makeCoreIdentity(`v${index + 1}`),
-      clusterIp: `${ranges.service}.${number}.${index + 1}`,
-      dnsName: `v${index + 1}-0.world-${number}.test`,
-    }));
+    const members = this.#makeMembers("v", fleet.count);
     this.#quorum = fleet.needs
       ? { quorum: [...members, fleet.needs], thresholdPercent: 100 }
       : { quorum: members };
     const publicPeers: string[] = [];
     for (let index = 1; index <= (fleet.publicPeers ?? 0); index += 1)
       publicPeers.push((await this.startPublicPeer(`public${index}`, index === 1 ? {} : idle)).address);
-    const cluster = (this.#cluster = fleet.agents && (await Cluster.open(directory)));
-    const agents = fleet.agents && cluster && { program, cluster, dropPeers: fleet.agents };
-    const newHost = (): Promise<Host> => this.#addHost(ranges.pod);
+    this.#agents = fleet.agents && {
+      program,
+      cluster: await Cluster.open(directory),
+      dropPeers: fleet.agents,
+    };
     for (const member of members) {
-      const { name } = member;
       const own = fleet.configure(
         members.filter((other) => other !== member),
         publicPeers,
       );
-      const core = await this.#create(member, {
-        ...own,
-        knownPeers: [...publicPeers, ...(own.knownPeers ?? [])],
-      });
-      await cluster?.add(name, fleet.advertised ? atClusterIp(member) : undefined);
-      const validator = new ValidatorPod({
-        ...member,
-        core,
-        directory: join(directory, name),
-        router,
-        agents,
-        newHost,
-      });
-      this.validators.push(validator);
-      await validator.schedule();
+      const settings = { ...own, knownPeers: [...publicPeers, ...(own.knownPeers ?? [])] };
+      this.validators.push(await this.#schedule(member, namespaces.own, settings, fleet.advertised));
     }
+  }
+
+  /**
+   * After `populate`: schedules validators of another namespace, with the same passphrase and a quorum of their own.
+   * All of them trust the first three.
+   */
+  async addNeighbors(count: number): Promise<readonly ValidatorPod[]> {
+    const members = this.#makeMembers("n", count);
+    const quorum = members.slice(0, 3);
+    const neighbors: ValidatorPod[] = [];
+    for (const member of members)
+      neighbors.push(await this.#schedule(member, namespaces.neighbors, { quorum }));
+    return neighbors;
+  }
+
+  /**
+   * Prepares a validator outside the cluster that closes ledgers by itself. Without a relay, it accepts calls and makes
+   * none. With one, it calls that relay and accepts no calls.
+   */
+  async addOutsider(identity: CoreIdentity, relay?: HostedCore): Promise<Outsider> {
+    const { router } = this.#options;
+    const core = await this.#create(identity, {
+      quorum: [identity],
+      knownPeers: relay ? [relay.address] : [],
+    });
+    const host = await this.#addHost(relay ? ranges.caller : ranges.publicPeer);
+    if (relay) await router.allow(host.ip, relay.ip);
+    return new Outsider(core, host, router);
   }
 
   /** Starts a watcher that accepts calls and makes none. */
@@ -176,7 +190,41 @@ export class World {
   async close(): Promise<void> {
     this.#ending.abort(new Error("the world has ended"));
     await Promise.all(this.#hosts.map((host) => host.kill()));
-    await this.#cluster?.close();
+    await this.#agents?.cluster.close();
+  }
+
+  #makeMembers(prefix: string, count: number): readonly Sibling[] {
+    const { number } = this.#options;
+    const before = this.#members;
+    this.#members += count;
+    return Array.from({ length: count }, (_, index) => ({
+      ...makeCoreIdentity(`${prefix}${index + 1}`),
+      clusterIp: `${ranges.service}.${number}.${before + index + 1}`,
+      dnsName: `${prefix}${index + 1}-0.world-${number}.test`,
+    }));
+  }
+
+  async #schedule(
+    member: Sibling,
+    namespace: string,
+    settings: Partial<CoreSettings>,
+    advertised = false,
+  ): Promise<ValidatorPod> {
+    const { directory, router } = this.#options;
+    const { name } = member;
+    const core = await this.#create(member, settings);
+    await this.#agents?.cluster.add({ namespace, name }, advertised ? atClusterIp(member) : undefined);
+    const validator = new ValidatorPod({
+      ...member,
+      namespace,
+      core,
+      directory: join(directory, name),
+      router,
+      agents: this.#agents,
+      newHost: () => this.#addHost(ranges.pod),
+    });
+    await validator.schedule();
+    return validator;
   }
 
   #create(identity: CoreIdentity, settings: Partial<CoreSettings>): Promise<HostedCore> {

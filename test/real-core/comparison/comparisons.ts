@@ -1,16 +1,20 @@
 import type { Comparison } from "./Comparison.ts";
 import { fullSlots } from "./scenarios/fullSlots.ts";
 import { lostNode } from "./scenarios/lostNode.ts";
+import { besideNeighbors, fourOwn, outsideRestart } from "./scenarios/outsideQuorum.ts";
 import { preferredByAddress } from "./scenarios/preferredByAddress.ts";
 import { probe } from "./scenarios/probe.ts";
+import { onlyRelay, preferredKey } from "./scenarios/relayedQuorum.ts";
 import { atRest, inboundFull, preferredOnly } from "./scenarios/restraint.ts";
 import { rollingRestart } from "./scenarios/rollingRestart.ts";
 
 /**
- * All comparisons, in the order in which their worlds start. The longest come first. Then come those in which a second
- * matters, so that they are measured while no other world starts.
+ * All comparisons, in the order in which their worlds start. The one that needs the most processor time has the machine
+ * first. Then come the longest, and then those in which a second matters, so that they are measured while no other
+ * world starts.
  */
 export const comparisons: readonly Comparison[] = [
+  besideNeighbors,
   atRest,
   preferredOnly,
   inboundFull,
@@ -19,5 +23,9 @@ export const comparisons: readonly Comparison[] = [
   fullSlots(3),
   fullSlots(8),
   preferredByAddress,
+  outsideRestart,
+  fourOwn,
+  onlyRelay,
+  preferredKey,
   probe,
 ];

@@ -4,7 +4,10 @@ import type { World } from "./World.ts";
 /** Actions and queries on several validators' Cores at once. */
 
 /** Starts them half a second apart. In the same instant, two would dial each other, refuse both calls, and back off. */
-export async function startCores(world: World, validators = world.validators): Promise<void> {
+export async function startCores(
+  world: World,
+  validators: readonly ValidatorPod[] = world.validators,
+): Promise<void> {
   for (const [index, validator] of validators.entries()) {
     if (index > 0) await world.pass(0.5);
     validator.startCore();
@@ -24,7 +27,10 @@ export function ledgers(validators: readonly ValidatorPod[]): Promise<readonly n
 }
 
 /** Resolves with the number of the next ledger, as soon as all these validators have closed it. */
-export async function nextLedger(world: World, validators = world.validators): Promise<number> {
+export async function nextLedger(
+  world: World,
+  validators: readonly ValidatorPod[] = world.validators,
+): Promise<number> {
   const next = Math.max(1, ...(await ledgers(validators))) + 1;
   await world.until(`ledger ${next} closes`, async () => Math.min(...(await ledgers(validators))) >= next);
   return next;

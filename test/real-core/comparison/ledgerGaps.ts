@@ -1,0 +1,56 @@
+import { atMost, inSeconds, type Row } from "./Row.ts";
+import type { ValidatorPod } from "./ValidatorPod.ts";
+
+/** Three times the usual time between ledgers. */
+const longestGapSeconds = 15;
+
+export interface Sample {
+  readonly atSeconds: number;
+  /** 0 while Core is down or boots. */
+  readonly ledger: number;
+}
+
+/** The most seconds without a new ledger. The time before the first and after the last new one counts, too. */
+export function findLongestGap(samples: readonly Sample[]): number {
+  let [newest] = samples;
+  let longest = 0;
+  for (const sample of samples) {
+    newest ??= sample;
+    longest = Math.max(longest, sample.atSeconds - newest.atSeconds);
+    if (sample.ledger > newest.ledger) newest = sample;
+  }
+  return longest;
+}
+
+/** Polls these validators while `act` runs, and adds to its result the longest gap between the ledgers of any of them. */
+export async function withLedgerGap<Result>(
+  validators: readonly ValidatorPod[],
+  act: () => Promise<Result>,
+): Promise<Result & { readonly gapSeconds: number }> {
+  const watched = validators.map(({ core }) => ({ core, samples: [] as Sample[] }));
+  const sample = (): Promise<unknown> =>
+    Promise.all(
+      watched.map(async ({ core, samples }) => {
+        const { ledger } = await core.info();
+        samples.push({ atSeconds: performance.now() / 1_000, ledger });
+      }),
+    );
+  await sample();
+  // A question to a pod that has just gone may hang, so the next one does not wait for it.
+  const polling = setInterval(() => void sample().catch(() => undefined), 500);
+  const result = await act().finally(() => clearInterval(polling));
+  await sample();
+  return { ...result, gapSeconds: Math.max(...watched.map(({ samples }) => findLongestGap(samples))) };
+}
+
+type Runs = readonly { readonly gapSeconds: number }[];
+
+export function gapRow(measured: string, agents: Runs, alone: Runs): Row {
+  const gaps = agents.map(({ gapSeconds }) => gapSeconds);
+  return {
+    measured,
+    agents: inSeconds(gaps),
+    alone: inSeconds(alone.map(({ gapSeconds }) => gapSeconds)),
+    bound: atMost(gaps, longestGapSeconds, " s"),
+  };
+}
