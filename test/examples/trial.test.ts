@@ -26,7 +26,8 @@ async function configurations(file: string): Promise<ReadonlyMap<string, string>
   );
 }
 
-const withoutHistory = (text: string): string => text.replaceAll(/^ARTIFICIALLY_.*\n|\[HISTORY[^]*/gm, "");
+const withoutHistory = (text: string): string =>
+  text.replaceAll(/^(ARTIFICIALLY_|MAX_SLOTS_).*\n|\[HISTORY[^]*/gm, "");
 
 it("a late trial Core can read the archive of each of the first three, on a volume that outlives their pods", async () => {
   for (const file of ["trial-validators.yaml", "trial-fourth-validator.yaml"]) {
@@ -38,6 +39,8 @@ it("a late trial Core can read the archive of each of the first three, on a volu
       }
       // Cores that disagree on the length of a checkpoint can't read each other's archives.
       assert.match(text, /^ARTIFICIALLY_ACCELERATE_TIME_FOR_TESTING=true$/m);
+      // Peers send a late Core the oldest ledgers that they remember, and it then follows those (27.1.0).
+      assert.doesNotMatch(text, /MAX_SLOTS_TO_REMEMBER/);
     }
     const manifests = await readFile(new URL(`../../examples/${file}`, import.meta.url), "utf8");
     assert.equal(manifests.match(/mountPath: \/history$/gm)?.length, all.size);

@@ -67,14 +67,15 @@ const named = 8;
 /** Characters of an annotation's name (prefix of 253, slash, 63). */
 const longestName = 317;
 
+const allowedNames = agentNames.map((name) => name.slice(prefix.length)).join(", ");
+
 function unknownNames(annotations: Annotations): string[] {
-  const allowed = agentNames.map((name) => name.slice(prefix.length)).join(", ");
   const unknown = Object.keys(annotations).filter(
     (name) => name.startsWith(prefix) && !agentNames.includes(name) && !otherNames.has(name),
   );
   const sentences = unknown
     .slice(0, named)
-    .map((name) => `${name.slice(0, longestName)} is unknown; after ${prefix} there can be ${allowed}`);
+    .map((name) => `${name.slice(0, longestName)} is unknown; after ${prefix} there can be ${allowedNames}`);
   if (unknown.length <= named) return sentences;
   return [...sentences, `${unknown.length - named} more annotations that begin with ${prefix} are unknown`];
 }

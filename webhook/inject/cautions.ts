@@ -26,11 +26,13 @@ export const corePortVariable = "(HTTP|QUERY|PEER)_PORT$";
 
 export const healthPortAdvice = `choose another port for the agent with the annotation ${annotations.healthPort}`;
 
+const corePortPattern = new RegExp(corePortVariable);
+
 function findSharedPort({ spec }: Pod, healthPort: number): Caution | undefined {
-  const pattern = new RegExp(corePortVariable);
+  const port = String(healthPort);
   const variable = spec.containers
     .flatMap(({ env }) => env ?? [])
-    .find(({ name, value }) => value === String(healthPort) && pattern.test(name ?? ""));
+    .find(({ name, value }) => value === port && corePortPattern.test(name ?? ""));
   if (!variable) return undefined;
   const detail = `${variable.name} is ${healthPort}, the peer agent's port`;
   return { code: "health-port-shared", detail, action: healthPortAdvice };
@@ -55,9 +57,12 @@ function findIgnoredLimits(
   }));
 }
 
-/** The cautions for a pod that has or gets an agent. Pure. */
-export function findCautions(pod: Pod, settings: InjectionSettings): readonly Caution[] {
-  const { options, slips } = readAgentOptions(pod, settings);
+/** The cautions for a pod that has or gets an agent. Pure. Pass its options if you have read them already. */
+export function findCautions(
+  pod: Pod,
+  settings: InjectionSettings,
+  { options, slips } = readAgentOptions(pod, settings),
+): readonly Caution[] {
   const mesh = findMeshHazard(pod, options);
   return [
     ...slips.map((detail) => ({ code: "annotation-ignored", detail }) as const),

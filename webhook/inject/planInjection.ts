@@ -63,7 +63,8 @@ function resourceWarnings(pod: Pod, minor: number, given: AgentOptions["resource
 
 function planEligible(pod: Pod, context: InjectionContext): InjectionDecision {
   const { settings } = context;
-  const { options, problems } = readAgentOptions(pod, settings);
+  const read = readAgentOptions(pod, settings);
+  const { options, problems } = read;
   if (problems.length > 0) return refuse("invalid-annotation", problems, settings.rejectInvalid);
   const owner = findPortOwner(pod, options.healthPort);
   if (owner !== undefined)
@@ -87,7 +88,7 @@ function planEligible(pod: Pod, context: InjectionContext): InjectionDecision {
     warnings: [
       ...(sidecar.warning === undefined ? [] : [sidecar.warning]),
       ...(hasAmounts ? [] : resourceWarnings(pod, context.server.minor, options.resources)),
-      ...findCautions(pod, settings).map(describeCaution),
+      ...findCautions(pod, settings, read).map(describeCaution),
     ],
   };
 }
