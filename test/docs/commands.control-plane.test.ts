@@ -74,7 +74,7 @@ function complete(command: string): string {
     .replaceAll(/\bFILE\b/g, "examples/namespace.yaml");
   // The next command is about that pod, too.
   if (/ delete pod /.test(whole)) return `${whole} --dry-run=server`;
-  if (/^\w+ [\w-]+$/.test(whole)) return `${whole} --help`;
+  if (/^\w+ ([\w-]+|rollout restart)$/.test(whole)) return `${whole} --help`;
   // The dashboard serves until Ctrl-C; test/cli/dashboard runs it.
   if (whole.startsWith("kubectl stellar-peers dashboard")) return `${whole} --help`;
   // Without a terminal, rollout only acts with --yes.

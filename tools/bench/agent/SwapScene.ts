@@ -48,7 +48,8 @@ export class SwapScene {
       passphrase: knownPassphrases.get("testnet") ?? "",
       outboundSlots: 500,
     });
-    const core = new FakeCore(options(own));
+    // A member that is not listed or not identified would put the agent on a budget of two dials.
+    const core = new FakeCore({ ...options(own), quorumSet: { threshold: 1, members: [`v${own}`] } });
     for (let index = 0; index < listed + more; index += 1)
       if (index !== own) new CoreModel(options(index)).start();
     await core.start();

@@ -139,10 +139,13 @@ export class ConnectScene {
   }
 
   #options(index: number, ip: string) {
+    const name = `v${index}-${ip}`;
     return {
       clock,
       network: this.#network,
-      name: `v${index}-${ip}`,
+      name,
+      // A member that has moved away or is not identified would put the agent on a budget of two dials.
+      quorumSet: { threshold: 1, members: [name] },
       address: `${ip}:11625`,
       passphrase: knownPassphrases.get("testnet") ?? "",
       outboundSlots: 100,
