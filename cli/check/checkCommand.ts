@@ -12,6 +12,7 @@ import { observeStatus } from "../status/observeStatus.ts";
 import type { Terminal } from "../Terminal.ts";
 import { UsageError } from "../UsageError.ts";
 import { judge, verdictCodes } from "../Verdict.ts";
+import { visibleLine } from "../visibleText.ts";
 import { type Check, preChecks } from "./preChecks.ts";
 
 /** What `check --help` prints. */
@@ -69,7 +70,7 @@ async function checkInstalled(
     count(list?.peers ?? 0, "listed validator"),
     count(agents.length, "agent"),
   ].join(", ");
-  return [{ name: seen, findings: status.findings }];
+  return [{ name: seen, findings: status.findings, ...(status.drains && { drains: status.drains }) }];
 }
 
 function findingsOf(checks: readonly Check[]) {
@@ -77,9 +78,10 @@ function findingsOf(checks: readonly Check[]) {
 }
 
 function renderChecks(checks: readonly Check[]): string {
-  const lines = checks.flatMap(({ name, findings }) => [
+  const lines = checks.flatMap(({ name, findings, drains = [] }) => [
     `${judge(findings) === "well" ? "ok" : judge(findings)}  ${name}`,
     ...renderFindings(findings).map((line) => `  ${line}`),
+    ...drains.map(({ verdict, detail }) => visibleLine(`  node drain: ${verdict}: ${detail}`)),
   ]);
   return `${lines.join("\n")}\n`;
 }

@@ -12,8 +12,11 @@ import { injectionVariables } from "../../webhook/inject/injectionSettings.ts";
 import { isValidator } from "../../webhook/inject/Pod.ts";
 import { readPod } from "../../webhook/inject/readPod.ts";
 import { deployedSettings } from "../cluster/Installation.ts";
-import { observe } from "../cluster/observe.ts";
+import { observe, seenItems } from "../cluster/observe.ts";
 import { observeInstallations } from "../cluster/observeInstallations.ts";
+import type { DrainStatus } from "../drain/assessDrain.ts";
+import { observeServices } from "../drain/observeDrain.ts";
+import { serviceFindings } from "../drain/serviceFindings.ts";
 import { type Finding, notVisible } from "../Finding.ts";
 import { checkAdmission, type Site } from "./checkAdmission.ts";
 
@@ -21,6 +24,8 @@ import { checkAdmission, type Site } from "./checkAdmission.ts";
 export interface Check {
   readonly name: string;
   readonly findings: readonly Finding[];
+  /** For an installation: how each network fares in a node drain. */
+  readonly drains?: readonly DrainStatus[];
 }
 
 /** The chart's kubeVersion. */
@@ -125,7 +130,16 @@ async function checkPorts({ api, namespace, options }: Site): Promise<readonly F
   const found = await observe(api.list<ClusterPod>(collection, options));
   if (found.state === "unknown") return [notVisible(`pods of ${namespace}`, found.detail)];
   const pods = found.state === "seen" ? found.value.items : [];
-  return [...findTakenPorts(pods, namespace), ...pods.flatMap(findProxiedPort)];
+  const validators = pods.filter(isValidator);
+  const services = await observeServices(api, validators, options.signal);
+  return [
+    ...findTakenPorts(pods, namespace),
+    ...pods.flatMap(findProxiedPort),
+    ...serviceFindings(seenItems(services), validators, deployedSettings(undefined)),
+    ...(services.state === "unknown"
+      ? [{ severity: "note", code: "not-visible", detail: services.detail } as const]
+      : []),
+  ];
 }
 
 /** A mesh's proxy in front of Core's peer port. */

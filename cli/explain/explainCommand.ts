@@ -4,6 +4,7 @@ import { exitCodes } from "../../lib/runtime/exitCodes.ts";
 import { observe } from "../cluster/observe.ts";
 import { type Cluster, clusterHelp, clusterOptions, openCluster } from "../cluster/openCluster.ts";
 import type { Command } from "../Command.ts";
+import { withReadinessNotes } from "../drain/assessDrain.ts";
 import { isApart } from "../Finding.ts";
 import { describeUnknownTemplate, findPodTemplates } from "../manifest/findPodTemplates.ts";
 import { readOutputFormat, renderData } from "../OutputFormat.ts";
@@ -12,6 +13,7 @@ import type { PodReference } from "../PodReference.ts";
 import { readInput } from "../readInput.ts";
 import { assessStatus } from "../status/assessStatus.ts";
 import { observeStatus } from "../status/observeStatus.ts";
+import type { StatusObservation } from "../status/StatusObservation.ts";
 import type { Terminal } from "../Terminal.ts";
 import { judge, verdictCodes } from "../Verdict.ts";
 import { visibleLine } from "../visibleText.ts";
@@ -69,13 +71,15 @@ async function explainSubjects(
 ): Promise<readonly Explanation[]> {
   const { signal } = new AbortController();
   const explanations: Explanation[] = [];
+  let seen: StatusObservation | undefined;
   let fleet: ReturnType<typeof assessStatus> | undefined;
   for (const observation of await observePods(api, subjects, signal)) {
     const { live, namespaceName: namespace } = observation;
     const explanation = explainPod(observation);
     if (live) {
-      fleet ??= assessStatus(await observeStatus(api, { clock: systemClock, namespace, signal }));
-      explanations.push(withPeering(explanation, live, fleet));
+      seen ??= await observeStatus(api, { clock: systemClock, namespace, signal });
+      fleet ??= assessStatus(seen);
+      explanations.push(withReadinessNotes(withPeering(explanation, live, fleet), live, seen));
     } else explanations.push(await tryPod(api, observation, explanation, { signal }));
   }
   return explanations;

@@ -23,6 +23,8 @@ export interface RolloutReport {
   readonly result: "planned" | "declined" | "done" | "stopped";
   /** Why it stopped. */
   readonly reason?: string;
+  /** The value of `--node`. */
+  readonly node?: string;
   /** The number of validator pods in scope. */
   readonly validators: number;
   readonly pods: readonly PodReport[];
@@ -60,7 +62,8 @@ export function renderSummary(report: RolloutReport): string {
     : renderCounts(report);
 }
 
-function renderCounts({ pods, result, validators }: RolloutReport): string {
+function renderCounts({ node, pods, result, validators }: RolloutReport): string {
+  if (validators === 0 && node !== undefined) return `No validator pods found on node ${node}.`;
   if (validators === 0)
     return 'No validator pods found. "kubectl stellar-peers status" finds pods that lack their labels.';
   if (pods.length === 0) return `Nothing to do for ${countPods(validators)}.`;

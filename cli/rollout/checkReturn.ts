@@ -69,8 +69,12 @@ export async function checkNewPod(
     return { pod: step.name, waiting: "the old pod is terminating" };
   const validator = findReplacement(removal, survey);
   if (!validator) return { pod: step.name, waiting: await describeNoPod(removal, context) };
-  if (!step.getsAgent) return { done: validator };
   const { core, name, pod } = validator;
+  if (step.leaves !== undefined && pod.spec?.nodeName === step.leaves)
+    throw new CommandError(
+      `${name}: the new pod is on node ${step.leaves} again; check that the node is still cordoned, and that the pod does not tolerate node.kubernetes.io/unschedulable`,
+    );
+  if (!step.getsAgent) return { done: validator };
   const explain = `see why with: kubectl stellar-peers explain ${name}`;
   if (!isInjected(pod)) throw new CommandError(`${name}: the new pod has no agent; ${explain}`);
   // Until Core responds, its state is the more useful reason.

@@ -69,7 +69,10 @@ async function readInstallations({ api, signal }: RolloutContext): Promise<reado
   return found.value;
 }
 
-async function readCandidates(context: RolloutContext, scope: PodScope): Promise<Candidates> {
+/** `node`: only the pods on this node. */
+type CandidateScope = PodScope & { readonly node?: string | undefined };
+
+async function readCandidates(context: RolloutContext, scope: CandidateScope): Promise<Candidates> {
   const { api, signal } = context;
   const installations = await readInstallations(context);
   const serverMinor = await api.minorVersion({ signal });
@@ -83,7 +86,8 @@ async function readCandidates(context: RolloutContext, scope: PodScope): Promise
       limits: limits.state === "seen" ? limits.value : undefined,
     };
   };
-  const pods = await listValidators(context, scope);
+  const listed = await listValidators(context, scope);
+  const pods = listed.filter(({ spec }) => scope.node === undefined || spec?.nodeName === scope.node);
   // A misspelled namespace is an error, not a rollout with nothing to do.
   if (pods.length === 0 && scope.namespace !== undefined) await readNamespace(scope.namespace);
   const candidates: Candidate[] = [];
@@ -118,7 +122,7 @@ async function findOldReplica(installation: Installation, { api, clock, signal }
  */
 export async function observeCandidates(
   context: RolloutContext,
-  scope: PodScope & { readonly needsRevisions: boolean },
+  scope: CandidateScope & { readonly needsRevisions: boolean },
 ): Promise<Candidates> {
   const findLag = async ({ candidates }: Candidates) => {
     for (const installation of new Set(candidates.flatMap((one) => one.installation ?? []))) {

@@ -32,6 +32,8 @@ export interface RestartStep extends StepBase {
   readonly getsAgent: boolean;
   /** The image of that agent, as far as it is known. */
   readonly agentImage: string | undefined;
+  /** The node on which the new pod must not run. */
+  readonly leaves: string | undefined;
 }
 
 /** `needs-restart`: left alone without `--restart`. `skip`: a rollout can't help it. */
@@ -49,6 +51,8 @@ export interface PlanOptions {
   readonly createdBefore?: number | undefined;
   /** Set if the user named a namespace: then `all` takes its validators even if it is not enabled. */
   readonly namespace?: string | undefined;
+  /** Set if the candidates are the pods of a node, and all must leave it. */
+  readonly node?: string | undefined;
 }
 
 /** Why this pod's replacement would get no agent; undefined if it would get one. */
@@ -110,14 +114,21 @@ function planRestart(candidate: Candidate, reason: string, options: PlanOptions)
     ...base,
     action: "restart",
     getsAgent,
+    leaves: options.node,
     agentImage: getsAgent ? (agentOf(next)?.image ?? image) : undefined,
   };
 }
 
+/** True for a validator that has nothing to do with this project, unless the user names its namespace. */
+function isForeign({ namespaceLabels, pod }: Candidate, options: PlanOptions): boolean {
+  return !isInjected(pod) && namespaceLabels[labels.injection] !== "enabled" && !options.namespace;
+}
+
 /** Why the user wants this pod restarted, whatever its agent. */
-function findWish({ namespaceLabels, owner, pod }: Candidate, options: PlanOptions): string | undefined {
-  if (!isInjected(pod) && namespaceLabels[labels.injection] !== "enabled" && !options.namespace)
-    return undefined;
+function findWish(candidate: Candidate, options: PlanOptions): string | undefined {
+  const { owner, pod } = candidate;
+  if (isForeign(candidate, options)) return undefined;
+  if (options.node !== undefined) return `it runs on node ${options.node}`;
   const isNew = Date.parse(pod.metadata.creationTimestamp ?? "") >= (options.createdBefore ?? Infinity);
   if (options.restart === "all") return isNew ? undefined : "--restart=all";
   if (options.restart !== "outdated") return undefined;
@@ -168,6 +179,8 @@ function planInjected(candidate: Candidate, options: PlanOptions): Step | undefi
 
 function planPod(candidate: Candidate, options: PlanOptions): Step | undefined {
   if (options.skipped.has(objectKey(candidate.pod))) return skip(candidate, "--skip");
+  if (options.node !== undefined && isForeign(candidate, options))
+    return skip(candidate, "its namespace is not enabled; name it with -n to move this pod");
   const noAgent = hasAgentInTemplate(candidate) ? undefined : findNoAgent(candidate);
   const wish = findWish(candidate, options);
   if (wish !== undefined)

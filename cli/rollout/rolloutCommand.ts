@@ -28,6 +28,7 @@ Usage: kubectl stellar-peers rollout [--restart[=outdated|all]] [-n NAMESPACE] [
       --restart=outdated      Also restart pods whose OnDelete StatefulSet has a new template, as for a new Core.
       --restart=all           Restart every validator.
       --created-before TIME   With --restart=all, only pods created before TIME, such as 2026-01-31T12:00:00Z.
+      --node NODE             With --restart, move all validators off this cordoned node, and change no other pod.
       --skip POD              Neither change this pod nor wait for it. Every other check stays. May be repeated.
       --dry-run               Print the plan, rehearse it on the server, check your rights, and change nothing.
   -y, --yes                   Do not ask before acting.
@@ -54,6 +55,7 @@ const options = {
   "dry-run": { type: "boolean" },
   force: { type: "boolean" },
   namespace: { type: "string", short: "n" },
+  node: { type: "string" },
   output: { type: "string", short: "o" },
   restart: { type: "string" },
   selector: { type: "string", short: "l" },
@@ -106,16 +108,18 @@ function readOptions(args: readonly string[]) {
     throw new UsageError(`${positionals.join(" ")}: rollout takes no arguments; ${hint}`);
   }
   // An unset shell variable must not widen a rollout to the whole cluster.
-  for (const name of ["namespace", "selector"] as const)
+  for (const name of ["namespace", "node", "selector"] as const)
     if (values[name]?.trim() === "")
       throw new UsageError(`--${name} is empty; leave it out to take all pods`);
   if (values["all-namespaces"] && values.namespace !== undefined)
     throw new UsageError("give either -n or -A");
   const restart = readRestart(values.restart);
-  for (const name of ["force", "disable-eviction"] as const)
+  for (const name of ["force", "disable-eviction", "node"] as const)
     if (values[name] && restart === "none") throw new UsageError(`--${name} needs --restart`);
   if (values["created-before"] !== undefined && restart !== "all")
     throw new UsageError("--created-before needs --restart=all");
+  if (values["created-before"] !== undefined && values.node !== undefined)
+    throw new UsageError("give either --node or --created-before");
   return {
     ...values,
     restart,

@@ -7,6 +7,7 @@ import { findUnreachableAgent, findUnreachableFleet } from "./checkReach.ts";
 import { checkRights } from "./checkRights.ts";
 import { CoreSurvey } from "./CoreSurvey.ts";
 import { describePlan, findFailingImage } from "./describePlan.ts";
+import { findNodeRefusal, readNode } from "./leaveNode.ts";
 import { type Candidate, observeCandidates } from "./observeCandidates.ts";
 import { type FleetScope, listValidatorSets, observeFleetScope, resolveSkipped } from "./observeFleet.ts";
 import { membersOf } from "./observeOwner.ts";
@@ -44,6 +45,7 @@ interface Plan {
   readonly rules: RestartOptions;
   readonly survey: CoreSurvey;
   readonly leaseNamespace: string;
+  readonly node: string | undefined;
   /** Why the plan can't be carried out. */
   readonly refusal: string | undefined;
 }
@@ -68,6 +70,7 @@ function findRefusedRestart(rows: readonly PodReport[]): string | undefined {
 
 /** Rehearses the plan, prints it, and checks all that could stop it halfway. Changes nothing. */
 async function makePlan(options: RolloutOptions, fleet: FleetScope, context: RolloutContext): Promise<Plan> {
+  const node = options.node === undefined ? undefined : await readNode(options.node, context);
   const needsRevisions = options.restart === "outdated";
   const { candidates, installations } = await observeCandidates(context, { ...options, needsRevisions });
   const pods = await listValidators(context, fleet);
@@ -97,10 +100,11 @@ async function makePlan(options: RolloutOptions, fleet: FleetScope, context: Rol
   const counted = pods.filter((pod) => !skipped.has(objectKey(pod)));
   const refusal =
     findRefusedRestart([...rows.values()]) ??
+    (node && findNodeRefusal(node, restarts)) ??
     findFailingImage(upgrades, counted, context.clock.now()) ??
     (await findUnreachableAgent(upgrades, context)) ??
     (first && (await findUnreachableFleet(first, context)));
-  return { candidates, upgrades, restarts, rows, rules, survey, leaseNamespace, refusal };
+  return { candidates, upgrades, restarts, rows, rules, survey, leaseNamespace, node: options.node, refusal };
 }
 
 /** The pods that were down when the plan was made, and that the run has not brought back. */
@@ -115,6 +119,7 @@ function downBefore({ candidates, rows }: Plan): readonly string[] {
 function report(plan: Plan, result: RolloutReport["result"], down = downBefore(plan)): RolloutReport {
   return {
     result,
+    ...(plan.node !== undefined && { node: plan.node }),
     validators: plan.candidates.length,
     pods: [...plan.rows.values()],
     ...(down.length > 0 && { down }),
@@ -132,9 +137,9 @@ function describeStop(error: unknown, signal: AbortSignal): string {
 /** The command that continues a run. Creation times come from the server's clock, in whole seconds. */
 function describeResumption(
   { restarts }: Plan,
-  { commandLine, createdBefore, restart }: RolloutOptions,
+  { commandLine, createdBefore, node, restart }: RolloutOptions,
 ): string {
-  if (restart !== "all" || createdBefore !== undefined || restarts.length === 0)
+  if (restart !== "all" || (createdBefore ?? node) !== undefined || restarts.length === 0)
     return `To go on, run: ${commandLine}`;
   const newest = Math.max(...restarts.map(({ pod }) => Date.parse(pod.metadata.creationTimestamp ?? "")));
   const time = new Date(newest + 1_000).toISOString().replace(".000", "");

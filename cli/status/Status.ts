@@ -1,3 +1,4 @@
+import type { DrainStatus } from "../drain/assessDrain.ts";
 import type { Finding } from "../Finding.ts";
 import type { LinkStatus } from "../../lib/contract/status/LinkStatus.ts";
 import type { Verdict } from "../Verdict.ts";
@@ -80,6 +81,8 @@ export interface Status {
   readonly agents: readonly AgentStatus[];
   /** For each network whose keys the agents know; absent if there is none. */
   readonly preferredPeerKeys?: readonly PreferredKeys[];
+  /** How each network fares in a node drain; absent without validators. */
+  readonly drains?: readonly DrainStatus[];
   /** Other clusters that the release follows. */
   readonly links: readonly LinkStatus[];
 }

@@ -6,6 +6,7 @@ import type { DroppedObject } from "../../lib/kube/ObjectFilter.ts";
 import type { InjectionSettings } from "../../webhook/inject/injectionSettings.ts";
 import type { Installation } from "../cluster/Installation.ts";
 import type { Observed } from "../cluster/observe.ts";
+import type { DrainObservation } from "../drain/observeDrain.ts";
 import type { AgentAnswer } from "./observeAgents.ts";
 
 /** The parts of a StellarNode (stellar.org/v1alpha1) that are read here. */
@@ -49,6 +50,8 @@ export interface StatusObservation {
   readonly links: Observed<readonly LinkStatus[]>;
   /** What the provisioner can't read or write, as far as it could be asked. */
   readonly provisioning?: readonly ProvisionError[];
+  /** The budgets, Services and nodes around these pods. */
+  readonly drain?: DrainObservation;
   /** Objects that were left out for their size. */
   readonly skipped?: readonly DroppedObject[];
 }

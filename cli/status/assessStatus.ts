@@ -2,6 +2,7 @@ import { sideBySideFindings } from "../cluster/sideBySideFindings.ts";
 import { type Finding, isApart, sortFindings } from "../Finding.ts";
 import type { Installation } from "../cluster/Installation.ts";
 import { installationFindings } from "../cluster/installationFindings.ts";
+import { assessDrain } from "../drain/assessDrain.ts";
 import { linkFindings } from "../link/observeLinks.ts";
 import { judge } from "../Verdict.ts";
 import type { AgentStatus, Status, StatusPart, WebhookStatus } from "./Status.ts";
@@ -91,6 +92,7 @@ export function assessStatus(observation: StatusObservation): Status {
     .map((agent) => withPublishedRevision(agent, list))
     .map(withoutEmptyConfirmation(podFindings));
   const started = agents.filter(({ pod }) => !stuck.has(pod));
+  const { drains, findings: drainFindings } = assessDrain(observation);
   const findings = sortFindings([
     ...installationFindings(installations),
     ...(installations.state === "seen" ? sideBySideFindings(installations.value) : []),
@@ -101,6 +103,7 @@ export function assessStatus(observation: StatusObservation): Status {
     ...namespaceFindings(observation, namespaces, list?.revision),
     ...agentFindings(observation, started, hashes, others),
     ...linkFindings(links),
+    ...drainFindings,
   ]);
   const preferredPeerKeys = preferredKeys(reportsOf(observation), peers ?? []);
   return {
@@ -117,6 +120,7 @@ export function assessStatus(observation: StatusObservation): Status {
     namespaces,
     agents,
     ...(preferredPeerKeys.length > 0 && { preferredPeerKeys }),
+    ...(drains.length > 0 && { drains }),
     links: links.state === "seen" ? links.value : [],
   };
 }

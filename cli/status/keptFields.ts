@@ -26,6 +26,7 @@ const container = {
   env: keepAgentVariables,
   resources: true,
   restartPolicy: true,
+  readinessProbe: { periodSeconds: true },
 } as const;
 
 /**

@@ -9,6 +9,7 @@ import { chooseInstallation, deployedSettings } from "../cluster/Installation.ts
 import { observe, type Observed } from "../cluster/observe.ts";
 import { observeInstallations } from "../cluster/observeInstallations.ts";
 import type { ClusterApi } from "../cluster/openCluster.ts";
+import { observeDrain } from "../drain/observeDrain.ts";
 import { observeLinks } from "../link/observeLinks.ts";
 import { CoreSearch } from "./CoreSearch.ts";
 import { keptFields } from "./keptFields.ts";
@@ -169,6 +170,7 @@ export async function observeStatus(api: ClusterApi, question: StatusQuestion): 
     agents: await observeAgents(api, pods.state === "seen" ? pods.value : [], signal),
     links: await observeLinks(api, installation, signal),
     provisioning: await observeProvisioning(api, installation, signal),
+    drain: await observeDrain(api, pods.state === "seen" ? pods.value : [], signal),
     skipped: reader.skipped,
   };
 }

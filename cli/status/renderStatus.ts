@@ -59,6 +59,7 @@ function describeFacts(status: Status): readonly (readonly [string, string])[] {
       pod ? `${namespace}/${pod}, epoch ${leader?.epoch ?? 0}${renewal}` : absence(status, "leader"),
     ],
     ["sources", describeSources(status)],
+    ...(status.drains ?? []).map(({ verdict, detail }) => ["node drain", `${verdict}: ${detail}`] as const),
     ...links.map((link) => ["linked cluster", describeLink(link)] as const),
   ];
 }

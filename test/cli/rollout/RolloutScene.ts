@@ -24,6 +24,8 @@ interface SceneOptions {
   readonly connected?: boolean;
   /** Pods of each StatefulSet. */
   readonly replicas?: number;
+  /** The node of each first pod. */
+  readonly schedule?: (pod: string) => string;
   /** Of the pods, in place of the label of a validator. */
   readonly labels?: Readonly<Record<string, string>>;
 }
@@ -49,12 +51,13 @@ export class RolloutScene implements Containers {
   /** Validators with one letter each as their names, after a minute of running. */
   static async open(
     letters: string,
-    { bare = false, connected = true, omits, threshold, ...workload }: SceneOptions = {},
+    { bare = false, connected = true, omits, schedule, threshold, ...workload }: SceneOptions = {},
   ): Promise<RolloutScene> {
     const scene = new RolloutScene(threshold);
     await scene.cluster.install();
     scene.cluster.injects = !bare;
     scene.cluster.omits = omits;
+    if (schedule) scene.cluster.schedule = schedule;
     for (const letter of letters) await scene.cluster.addValidator(letter, workload);
     scene.cluster.injects = true;
     scene.cluster.omits = undefined;

@@ -77,6 +77,8 @@ export class RolloutCluster extends MemoryApi implements RolloutApi {
   /** A variable that the webhook does not write, like one of an earlier release. */
   omits: string | undefined;
   policy: PodPolicy = (pod) => pod;
+  /** The node of a new pod. */
+  schedule: (pod: string) => string = () => "node";
   /** Milliseconds until a removed pod is gone, a new one is created, its Core listens, and its probe then passes. */
   readonly delays = { stop: 0, create: startAfter, listen: 0, ready: 0 };
   /** The ways to a pod that a firewall or a gateway blocks. */
@@ -324,7 +326,7 @@ export class RolloutCluster extends MemoryApi implements RolloutApi {
         apiVersion: "v1",
         kind: "Pod",
         metadata: { ...metadata, labels: own, namespace, name, ownerReferences },
-        spec: { containers: [], ...spec, nodeName: "node" },
+        spec: { containers: [], ...spec, nodeName: this.schedule(name) },
       });
     } catch (error) {
       if (!(error instanceof ApiError)) throw error;

@@ -1,0 +1,62 @@
+import { prefix } from "../../lib/contract/names.ts";
+import { isSatisfied } from "../../lib/contract/QuorumSet.ts";
+import { type ClusterPod, objectKey } from "../../lib/kube/KubeObject.ts";
+import { meshExclusions } from "../../webhook/inject/meshExclusions.ts";
+import { isInjected } from "../cluster/podContainers.ts";
+import type { Finding } from "../Finding.ts";
+import { membersOf, type Workload } from "../rollout/observeOwner.ts";
+import type { DrainNetwork } from "./DrainNetwork.ts";
+import { followsCore } from "./observeDrain.ts";
+
+/** Why the kubelet can't probe a pod's agent. */
+function findProbeObstacle({ spec }: ClusterPod): string | undefined {
+  const containers = [...(spec?.containers ?? []), ...(spec?.initContainers ?? [])];
+  const proxy = containers.find(({ name }) => meshExclusions.some((mesh) => mesh.proxy === name));
+  return proxy && `${proxy.name} may block the kubelet's probes`;
+}
+
+/** The pods that ask for readiness and can't have it. Pure. */
+export function unprobedFindings(
+  pods: readonly ClusterPod[],
+  asks: (pod: ClusterPod) => boolean,
+): readonly Finding[] {
+  return pods.flatMap((pod): readonly Finding[] => {
+    const obstacle = isInjected(pod) && !followsCore(pod) && asks(pod) ? findProbeObstacle(pod) : undefined;
+    if (obstacle === undefined) return [];
+    const detail = `${objectKey(pod)} has no readiness probe on its agent, because ${obstacle}`;
+    const action =
+      "before each drain, cordon the node and run: kubectl stellar-peers rollout --restart --node NODE";
+    return [{ severity: "note", code: "readiness-not-probed", detail, pod: objectKey(pod), action }];
+  });
+}
+
+/**
+ * The StatefulSets that can't start from nothing. With OrderedReady, the second pod is created when the first is Ready,
+ * and with readiness that takes a quorum. `about` limits this to the StatefulSets of some pods. Pure.
+ */
+export function orderedFindings(
+  sets: readonly Workload[],
+  about: readonly ClusterPod[],
+  networks: readonly DrainNetwork[],
+): readonly Finding[] {
+  const probed = new Set(about.filter(followsCore).map(objectKey));
+  const voters = new Map(networks.flatMap(({ members }) => members.map((one) => [objectKey(one.pod), one])));
+  const ordered = sets.filter(
+    ({ spec }) => spec?.podManagementPolicy !== "Parallel" && (spec?.replicas ?? 1) > 1,
+  );
+  const later = new Set(
+    ordered.flatMap((set) => membersOf(set).slice(1)).map((name) => voters.get(name)?.key),
+  );
+  return ordered.flatMap((set): readonly Finding[] => {
+    const names = membersOf(set);
+    const [first = ""] = names;
+    const quorumSet = voters.get(first)?.set;
+    if (!quorumSet || !names.some((name) => probed.has(name))) return [];
+    const isStuck = !isSatisfied(quorumSet, { has: (key) => !later.has(key) });
+    // The key of a pod that does not exist yet is unknown, and looks like that of a validator outside the cluster.
+    if (!isStuck && names.every((name) => voters.has(name))) return [];
+    const detail = `StatefulSet ${objectKey(set)} is OrderedReady: it creates the other pods only when ${first} is Ready, which never happens ${isStuck ? "after a cold start, because" : "if"} its quorum needs them`;
+    const action = `delete the StatefulSet with --cascade=orphan and create it with podManagementPolicy: Parallel, or set the annotation ${prefix}readiness to "false"`;
+    return [{ severity: "note", code: "readiness-blocks-start", detail, action }];
+  });
+}

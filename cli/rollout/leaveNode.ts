@@ -1,0 +1,48 @@
+/** What `--node` adds to a rollout: the new pods must start on other nodes. */
+import type { V1Node } from "@kubernetes/client-node";
+import type { KubeObject, Wire } from "../../lib/kube/KubeObject.ts";
+import { observe } from "../cluster/observe.ts";
+import { CommandError } from "../CommandError.ts";
+import { rightsError } from "./checkRights.ts";
+import type { RestartStep } from "./planRollout.ts";
+import type { RolloutContext } from "./RolloutApi.ts";
+
+type ClusterNode = KubeObject & Wire<V1Node>;
+
+const hostnameLabel = "kubernetes.io/hostname";
+
+/** A misspelled node is an error, not a rollout with nothing to do. @throws CommandError */
+export async function readNode(name: string, { api, signal }: RolloutContext): Promise<ClusterNode> {
+  const found = await observe(api.get<ClusterNode>({ apiVersion: "v1", kind: "Node", name }, { signal }));
+  if (found.state === "unknown") throw rightsError(["get nodes"]);
+  if (found.state === "absent") throw new CommandError(`--node ${name}: there is no such node`);
+  return found.value;
+}
+
+/** True if the new pod could run only on this node. The affinity of a volume is not known here. */
+function isPinned({ candidate: { owner, replacement } }: RestartStep, { metadata }: ClusterNode): boolean {
+  const { spec } = replacement?.state === "admitted" ? replacement.value : (owner.template ?? {});
+  const hostname = metadata.labels?.[hostnameLabel] ?? metadata.name;
+  const terms =
+    spec?.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms ?? [];
+  const namesOnlyIt = ({ matchExpressions = [] }: (typeof terms)[number]): boolean =>
+    matchExpressions.some(
+      ({ key, operator, values }) =>
+        key === hostnameLabel && operator === "In" && values?.join() === hostname,
+    );
+  return (
+    spec?.nodeName === metadata.name ||
+    spec?.nodeSelector?.[hostnameLabel] === hostname ||
+    (terms.length > 0 && terms.every(namesOnlyIt))
+  );
+}
+
+/** Why these restarts would not empty the node. */
+export function findNodeRefusal(node: ClusterNode, restarts: readonly RestartStep[]): string | undefined {
+  const { name } = node.metadata;
+  const pinned = restarts.find((step) => isPinned(step, node));
+  if (pinned)
+    return `nothing was changed; --skip leaves a pod out. ${pinned.name}: its template ties it to node ${name}`;
+  if (node.spec?.unschedulable || restarts.length === 0) return undefined;
+  return `nothing was changed, because new pods could start on node ${name} again; first run: kubectl cordon ${name}`;
+}
