@@ -1,6 +1,7 @@
 import type { CoreModel, RecordedDrop } from "../lab/fake-core/CoreModel.ts";
 import type { FakeConnection } from "../lab/fake-core/CoreNetwork.ts";
 import { promptCore } from "./FaultyCore.ts";
+import { isInQuorumSet } from "./isInQuorumSet.ts";
 import type { SimulatedAgent } from "./SimulatedAgent.ts";
 import type { SimulatedProcess } from "./SimulatedProcess.ts";
 import type { Validator, ValidatorPod } from "./Validator.ts";
@@ -73,7 +74,7 @@ export class DropRules {
   /** True if the agent beside `core` may make room for `other`. */
   isEntitled(core: CoreModel, other: CoreModel): boolean {
     const [own, others] = [this.#origins.get(core), this.#origins.get(other)];
-    return other.options.quorumMember !== false || own?.validator.namespace === others?.validator.namespace;
+    return isInQuorumSet(core, other) || own?.validator.namespace === others?.validator.namespace;
   }
 
   /** True if the agent has made room that did not help, and so may be backing off. */
@@ -176,7 +177,7 @@ export class DropRules {
     const { direction, other } = connection;
     // A real Core's quorum set is fixed until it restarts. The model's grows when a validator joins.
     const read = agent.quorumSet?.startedOn === core.startedOn ? agent.quorumSet.keys : undefined;
-    const isMember = other.options.quorumMember !== false && (read?.has(other.key) ?? true);
+    const isMember = isInQuorumSet(core, other) && (read?.has(other.key) ?? true);
     if (isMember) return "which is alive and in its quorum set";
     if (this.#world.peering.isStatic(other)) return "which is a static peer";
     if (this.#isListed(agent, other)) return "which is alive and listed";

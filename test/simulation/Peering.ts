@@ -5,6 +5,7 @@ import type { Clock } from "../../lib/runtime/Clock.ts";
 import type { CoreModel, CoreModelOptions } from "../lab/fake-core/CoreModel.ts";
 import { PublicPeers } from "../lab/fake-core/PublicPeers.ts";
 import type { SeededRandom } from "../lab/simulated/SeededRandom.ts";
+import { OutsideQuorum } from "./OutsideQuorum.ts";
 import type { SimulatedCluster } from "./SimulatedCluster.ts";
 import { usualNetwork } from "./SimulatedNetwork.ts";
 import { keyOf, type Validator, validatorNames } from "./Validator.ts";
@@ -13,6 +14,9 @@ type DropPeers = AgentSettings["dropPeers"];
 
 /** Probability that the usual network has public peers, which fill the Cores' outbound slots. */
 const isCrowded = 0.35;
+
+/** Probability that any other world has a quorum outside the cluster. */
+const hasOutsideQuorum = 0.35;
 
 /** More than any Core has slots for. */
 const publicCount = 11;
@@ -38,6 +42,7 @@ export class Peering {
   /** Every agent's static peers: at most one, a public peer. */
   readonly staticPeers: readonly AnyPeer[] = [];
   readonly publicPeers: PublicPeers;
+  readonly outside: OutsideQuorum | undefined;
   readonly #random: SeededRandom;
   readonly #cluster: SimulatedCluster;
   readonly #addresses: readonly string[] = [];
@@ -56,7 +61,10 @@ export class Peering {
     this.#preference = random.pick(preferences);
     this.#dropPeers = random.chance(0.2) ? undefined : random.pick(settings);
     this.publicPeers = new PublicPeers({ clock, network, passphrase: usualNetwork.passphrase });
-    if (!random.chance(isCrowded)) return;
+    if (!random.chance(isCrowded)) {
+      if (random.chance(hasOutsideQuorum)) this.outside = new OutsideQuorum({ clock, network, random });
+      return;
+    }
     const inQuorumSet = this.publicPeers.start(random.integer(0, 2), { quorumMember: true });
     const others = this.publicPeers.start(publicCount - inQuorumSet.length);
     this.#addresses = [...inQuorumSet, ...others];
@@ -72,7 +80,7 @@ export class Peering {
 
   /** True if this Core competes with public peers for slots. */
   isCrowded({ options }: CoreModel): boolean {
-    return this.#caller !== undefined && options.passphrase === usualNetwork.passphrase;
+    return (this.#caller ?? this.outside) !== undefined && options.passphrase === usualNetwork.passphrase;
   }
 
   isStatic({ address }: CoreModel): boolean {
@@ -85,7 +93,8 @@ export class Peering {
 
   /** The configuration of a validator's Core. It outlives pods. */
   configure(validator: Validator): Partial<CoreModelOptions> {
-    if (!this.#caller || validator.network !== usualNetwork) return {};
+    if (validator.network !== usualNetwork) return {};
+    if (!this.#caller) return this.outside?.configure(validator) ?? {};
     const configuration = this.#configurations.get(validator) ?? this.#draw(validator);
     this.#configurations.set(validator, configuration);
     return configuration;

@@ -10,7 +10,6 @@ import type { Random } from "../../lib/runtime/Random.ts";
 import { objects } from "../lab/fixtures/objects.ts";
 import { CoreDatabase } from "../lab/fake-core/CoreDatabase.ts";
 import { CoreModel, type CoreModelOptions } from "../lab/fake-core/CoreModel.ts";
-import { FakeNetwork } from "../lab/fake-core/FakeNetwork.ts";
 import { MemoryApi } from "../lab/memory-api/MemoryApi.ts";
 import type { ValidatedWrite } from "../lab/memory-api/ObjectWriter.ts";
 import { openNamespace } from "../lab/memory-api/openNamespace.ts";
@@ -18,6 +17,7 @@ import { promptCore } from "./FaultyCore.ts";
 import type { SimulatedNetwork } from "./SimulatedNetwork.ts";
 import { StellarNodeCrd } from "./StellarNodeCrd.ts";
 import { Truth, truthEntry } from "./Truth.ts";
+import { TwinNetwork } from "./TwinNetwork.ts";
 import { type Dated, keyOf, type Validator, type ValidatorPod } from "./Validator.ts";
 import { WriteAudit } from "./WriteAudit.ts";
 
@@ -54,7 +54,7 @@ export class SimulatedCluster {
   readonly crd: StellarNodeCrd;
   readonly audit = new WriteAudit();
   readonly truth: Truth;
-  readonly network: FakeNetwork;
+  readonly network: TwinNetwork;
   readonly namespaces = ["east", "west"];
   readonly validators: Validator[] = [];
   /** Validators that changed after their creation, by namespace and listed name. */
@@ -78,7 +78,7 @@ export class SimulatedCluster {
 
   constructor(options: SimulatedClusterOptions) {
     this.#options = options;
-    this.network = new FakeNetwork({ quorum: options.quorum, random: options.random });
+    this.network = new TwinNetwork({ quorum: options.quorum, random: options.random });
     this.api = new MemoryApi({ clock: options.clock, validate: (write) => this.#check(write) });
     this.crd = new StellarNodeCrd(this.api);
     this.truth = new Truth(() => options.clock.monotonic());
@@ -267,7 +267,8 @@ export class SimulatedCluster {
   #copied(network: SimulatedNetwork): CoreDatabase {
     const copy = new CoreDatabase();
     for (const { core } of this.validators) {
-      if (core?.options.passphrase !== network.passphrase || core.ledger <= copy.ledger) continue;
+      if (core?.options.passphrase !== network.passphrase || core.options.quorumSet) continue;
+      if (core.ledger <= copy.ledger) continue;
       copy.ledger = core.ledger;
       copy.closedAt = core.database.closedAt;
     }

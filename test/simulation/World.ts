@@ -8,6 +8,7 @@ import { CoreRules } from "./CoreRules.ts";
 import { DropRules } from "./DropRules.ts";
 import { Peering } from "./Peering.ts";
 import { ProcessClock } from "../lab/simulated/ProcessClock.ts";
+import { QuorumRules } from "./QuorumRules.ts";
 import { Rules, ObservedEntries } from "./Rules.ts";
 import { SeededRandom } from "../lab/simulated/SeededRandom.ts";
 import { peersObjects } from "../lab/peersObjects.ts";
@@ -74,6 +75,7 @@ export class World {
   readonly rules: Rules;
   readonly sourceRules: SourceRules;
   readonly dropRules = new DropRules(this);
+  readonly quorumRules = new QuorumRules(this);
   readonly peering: Peering;
   readonly source: "auto" | "endpointslices";
   /** Without the fence, editing the Lease can do harm, so only fenced worlds edit it. */
@@ -127,7 +129,8 @@ export class World {
     for (let index = 0; index < 2; index += 1) this.startWebhook(index);
     const large = this.random.chance(isLarge);
     const count = large ? largest : this.random.integer(3, 6);
-    for (let index = 0; index < count; index += 1) await this.createValidator(large);
+    for (let index = 0; index < count; index += 1)
+      await this.createValidator(large || this.peering.outside !== undefined);
     if (this.random.chance(isWatched)) await this.createValidator(true, true);
   }
 

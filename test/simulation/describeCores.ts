@@ -1,20 +1,22 @@
+import type { CoreModel } from "../lab/fake-core/CoreModel.ts";
 import type { FakeConnection } from "../lab/fake-core/CoreNetwork.ts";
+import { isInQuorumSet } from "./isInQuorumSet.ts";
 import type { ValidatorPod } from "./Validator.ts";
 import type { World } from "./World.ts";
 
-function describeConnection({ address, dead, other }: FakeConnection): string {
-  const notes = [dead && "dead", other.options.quorumMember !== false && "in the quorum set"].filter(Boolean);
+function describeConnection(core: CoreModel, { address, dead, other }: FakeConnection): string {
+  const notes = [dead && "dead", isInQuorumSet(core, other) && "in the quorum set"].filter(Boolean);
   return `${other.options.name} at ${address}${notes.length > 0 ? ` (${notes.join(", ")})` : ""}`;
 }
 
 function describeCore({ agent, core, dropPeers }: ValidatorPod): readonly string[] {
-  const { network, preferredKeys, preferredOnly, preferredPeers, quorumMember } = core.options;
+  const { network, preferredKeys, preferredOnly, preferredPeers, quorumMember, quorumSet } = core.options;
   const connections = (direction: FakeConnection["direction"], slots: number): string => {
     const taken = network.connectionsOf(core).filter((each) => each.direction === direction);
-    return `${direction}, ${taken.length} of ${slots}: ${taken.map(describeConnection).join(", ")}`;
+    return `${direction}, ${taken.length} of ${slots}: ${taken.map((each) => describeConnection(core, each)).join(", ")}`;
   };
   const prefersKeys = preferredKeys && true;
-  const settings = { dropPeers, preferredOnly, preferredPeers, prefersKeys, quorumMember };
+  const settings = { dropPeers, preferredOnly, preferredPeers, prefersKeys, quorumMember, quorumSet };
   const peers = agent?.status().apply.peers ?? [];
   return [
     `Core at ${core.address} is ${core.state}: ${JSON.stringify(settings)}`,

@@ -49,8 +49,13 @@ const kinds: readonly (readonly [number, Draw])[] = [
 
 const total = kinds.reduce((sum, [parts]) => sum + parts, 0);
 
+/** The share of faults that hit a quorum outside the cluster, in a world that has one. */
+const isOutside = 0.1;
+
 /** The next fault; undefined when there is nothing that it could affect. */
 export function drawFault(world: World): Fault | undefined {
+  const { outside } = world.peering;
+  if (outside && world.random.chance(isOutside)) return outside.drawRestart();
   let left = world.random.next() * total;
   for (const [parts, draw] of kinds) {
     left -= parts;

@@ -113,9 +113,9 @@ async function unsettledCopies(world: World, list: ConfigMap | undefined): Promi
 function canBeHealthy(world: World, core: CoreModel): boolean {
   const { passphrase } = core.options;
   // Beside public peers, not all validators can be connected.
-  const cores = world.peering.isCrowded(core)
-    ? [...reachedFrom(core)]
-    : world.cluster.running().map(({ pod }) => pod.core);
+  if (world.peering.isCrowded(core))
+    return neighbours(core).length > 0 && world.cluster.network.hearsQuorum(core);
+  const cores = world.cluster.running().map(({ pod }) => pod.core);
   const running = cores.filter(({ options }) => options.passphrase === passphrase);
   const members = running.filter(({ options }) => options.quorumMember);
   return running.length > 1 && members.length >= world.cluster.network.quorumSetOf(core).threshold;

@@ -1,6 +1,7 @@
 import type { CoreModel } from "../lab/fake-core/CoreModel.ts";
 import type { FakeConnection } from "../lab/fake-core/CoreNetwork.ts";
 import { reservedSlots } from "./DropRules.ts";
+import { isInQuorumSet } from "./isInQuorumSet.ts";
 import type { ValidatorPod } from "./Validator.ts";
 import type { World } from "./World.ts";
 
@@ -43,7 +44,7 @@ function mayMakeRoom(world: World, pod: ValidatorPod, other: CoreModel): boolean
   const others = taken(core, "outbound").filter(
     (each) => !dropRules.isValidator(each.other) && !peering.isStatic(each.other),
   );
-  const droppable = others.filter((each) => each.other.options.quorumMember === false);
+  const droppable = others.filter((each) => !isInQuorumSet(core, each.other));
   // A preferred public peer comes back and evicts the validator.
   const prefersPublic = peering.publicPeers.cores.some((each) => core.prefers(each));
   const backsOff =

@@ -19,6 +19,7 @@ import { readList } from "./readList.ts";
 import type { SimulatedAgent } from "./SimulatedAgent.ts";
 import { protection } from "./storedFaults.ts";
 import { fairWeather } from "../lab/simulated/Weather.ts";
+import { tryRestarts } from "./tryRestarts.ts";
 import type { ValidatorPod } from "./Validator.ts";
 import { World } from "./World.ts";
 
@@ -46,6 +47,7 @@ class Watcher {
         this.#check(agent);
         this.#world.sourceRules.check(agent, pod);
         this.#world.dropRules.check(agent, pod);
+        this.#world.quorumRules.check(agent, pod);
       }
       if (this.#world.time.now() % callPeriod === 0) this.#world.peering.callIn();
       this.start();
@@ -125,6 +127,7 @@ export async function simulate(seed: number): Promise<Outcome> {
   await recover(world, ended + recovery);
   await awaitNextChecks(world);
   for (const what of await findUnsettled(world)) rules.violated(`60 s after the last fault: ${what}`);
+  if (world.peering.outside && rules.violations.length === 0) await tryRestarts(world, world.peering.outside);
   if (rules.violations.length > 0) describeCores(world);
   for (const process of world.processes()) process.kill();
   const { violations, publications } = rules;
