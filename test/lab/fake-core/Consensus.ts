@@ -103,7 +103,7 @@ export class Consensus {
       if (!closes) this.#since.delete(core);
       else if (!this.#since.has(core)) this.#since.set(core, now);
       if (!tracking) continue;
-      tracking.hasSlot ||= heard.some((voter) => voter !== core);
+      tracking.knowsQuorum ||= heard.some((voter) => voter !== core);
       if (head === undefined) tracking.catchUp = undefined;
       else if (database.ledger < head && isNear(core, head)) tracking.close(head, closedAt ?? now, now);
       else if (database.ledger < head && !tracking.catchUp) this.#catchUp(core);

@@ -3,8 +3,8 @@ import type { FloodCounts } from "./CoreNetwork.ts";
 import type { Link, Links } from "./Links.ts";
 import type { QuorumSets } from "./QuorumSets.ts";
 
-/** A validator's SCP messages for one ledger. Measured on 27.1.0 for a validator that decides alone: 12 in 22 s. */
-const messagesPerLedger = 3;
+/** A validator's SCP messages for one ledger. Measured on 27.1.0 for one that decides alone: 8 in 20 s. */
+const messagesPerLedger = 2;
 
 /** SCP_EXTRA_LOOKBACK_LEDGERS and MAX_SLOTS_TO_REMEMBER. */
 const [lookback, remembered] = [3, 12];
@@ -64,7 +64,7 @@ function lastVoters({ tracking }: CoreModel): readonly string[] {
 /**
  * Counts the SCP messages that each connection brings, as `/peers?compact=false` shows them. Core counts a message
  * before it looks at its sender, so a validator of another quorum brings unique messages too, although Core discards
- * them (Peer.cpp:1244, OverlayManagerImpl::recordMessageMetric, v27.1.0). There are no transactions. The work is done
+ * them (Peer.cpp:1244, OverlayManagerImpl::recordMessageMetric; seen on 27.1.0). There are no transactions. The work is done
  * when a Core is asked.
  */
 export class Flood {
@@ -125,7 +125,8 @@ export class Flood {
       const unheard = sent.filter((key) => !known.has(key)).length;
       const missed = Math.max(0, Math.min(ahead, ledgers));
       const unique = unheard * ledgers + (sent.length - unheard) * missed;
-      return { unique, duplicate: sent.length * ledgers - unique };
+      const duplicate = sent.length * ledgers - unique;
+      return { unique: unique * messagesPerLedger, duplicate: duplicate * messagesPerLedger };
     };
   }
 }

@@ -64,18 +64,21 @@ describe("a fake Core with a quorum set of its own", () => {
     const { scene, outside, relay, idle, stranger, own } = await startOutside();
     for (const core of [relay, idle, stranger]) scene.network.connect(own, core.address);
     await scene.clock.advance(100);
-    assert.deepEqual(brought(own), { relay: [2, 0], idle: [0, 0], stranger: [2, 0] });
+    assert.deepEqual(brought(own), { relay: [4, 0], idle: [0, 0], stranger: [4, 0] });
     await scene.clock.advance(20_000);
-    assert.deepEqual(brought(own), { relay: [14, 0], idle: [0, 0], stranger: [14, 0] });
+    assert.deepEqual(brought(own), { relay: [12, 0], idle: [0, 0], stranger: [12, 0] });
     scene.network.connect(own, outside.address);
     await scene.clock.advance(10_000);
-    assert.deepEqual(brought(own), { relay: [14, 6], idle: [0, 0], stranger: [20, 0], outside: [6, 3] });
+    assert.deepEqual(brought(own), { relay: [12, 4], idle: [0, 0], stranger: [16, 0], outside: [4, 6] });
   });
 
   it("shows its set from its start, unless it waits for consensus at genesis", async () => {
     const { scene, outside, own } = await startOutside();
     const { phase, value } = ask(own, "/quorum?fullkeys=true").qset;
     assert.deepEqual([phase, value], ["unknown", { t: 2, v: ["own", "outside"] }]);
+    assert.deepEqual(ask(own, "/quorum?transitive=true").nodes, [
+      { distance: 0, node: "own", status: "unknown" },
+    ]);
     const waiting = scene.start({ waitsForConsensus: true, ...only("outside") });
     assert.equal(ask(waiting, "/quorum?fullkeys=true").qset.value, undefined);
     scene.network.connect(waiting, outside.address);

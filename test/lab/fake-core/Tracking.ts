@@ -16,11 +16,8 @@ export class Tracking {
   #closes = false;
   #heardAt: number;
   catchUp: CatchUp | undefined;
-  /**
-   * SCP has a slot: Core has nominated, which it does at its start unless it waits (HerderImpl::bootstrap), or has
-   * restored its last votes (HerderImpl::start), or has heard a member of its quorum.
-   */
-  hasSlot: boolean;
+  /** It has heard a member of its quorum, or has restored its last votes (HerderImpl::start). */
+  knowsQuorum: boolean;
   /** The number of quorum members that agreed on the last ledger. */
   agreed = 1;
   /** The validators that voted on the last two ledgers, the latest first. */
@@ -30,13 +27,18 @@ export class Tracking {
   constructor(database: CoreDatabase, startedAt: number, waits: boolean) {
     this.#database = database;
     this.#waits = waits;
-    this.hasSlot = !waits || database.ledger > 1;
+    this.knowsQuorum = database.ledger > 1;
     this.#heardAt = waits && database.ledger === 1 ? -Infinity : startedAt;
   }
 
   /** True if a ledger closed since the start. */
   get closes(): boolean {
     return this.#closes;
+  }
+
+  /** True once SCP has a slot. Unless it waits, Core nominates at its start (HerderImpl::bootstrap). */
+  get hasSlot(): boolean {
+    return this.knowsQuorum || !this.#waits;
   }
 
   /** When it loses track of the network, unless a ledger closes. */
@@ -50,7 +52,7 @@ export class Tracking {
     this.#database.closedAt = closedAt;
     this.#heardAt = now;
     this.#closes = true;
-    this.hasSlot = true;
+    this.knowsQuorum = true;
     this.catchUp = undefined;
   }
 

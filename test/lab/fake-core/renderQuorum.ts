@@ -13,6 +13,8 @@ function valueOf(core: CoreModel): { readonly t: number; readonly v: readonly st
 
 function renderTransitive(core: CoreModel): string {
   const { key: own, ledger, options } = core;
+  if (core.tracking?.knowsQuorum === false)
+    return renderStyled({ nodes: [{ distance: 0, node: own, status: "unknown" }] });
   const { keys, members } = options.network.quorumSetOf(core);
   const byKey = new Map([...members, core].map((each) => [each.key, each]));
   const nodes = [...new Set([own, ...keys])].map((node) => {
@@ -27,7 +29,8 @@ function renderTransitive(core: CoreModel): string {
 /**
  * Renders `/quorum`, with keys and without timings and costs. `transitive` goes no further than the Core's own members.
  * A stopped validator counts as agreeing until two ledgers have closed without it (SCP::getState, v27.1.0). Core shows
- * no set while SCP has no slot (SCP::getJsonQuorumInfo).
+ * no set while SCP has no slot (SCP::getJsonQuorumInfo), and no transitive one before it has heard a member (both seen
+ * on 27.1.0).
  */
 export function renderQuorum(core: CoreModel, transitive: boolean): string {
   if (transitive) return renderTransitive(core);
