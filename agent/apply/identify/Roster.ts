@@ -27,6 +27,8 @@ export interface RosterView {
   readonly planned: readonly AnyPeer[];
   /** By peerString. Empty if the quorum is all listed, because no dial then has to make way for another. */
   readonly standings: ReadonlyMap<string, Standing>;
+  /** The node ids that validators are known by, or claim, by peerString. */
+  readonly nodeIds: ReadonlyMap<string, string>;
 }
 
 interface RosterOptions {
@@ -87,13 +89,16 @@ export class Roster {
     const { probes, settings } = this.#options;
     if (peering.obstacle || settings.reload === "off") {
       probes.want("roster", []);
-      return { need: "listed", planned: peering.planned, standings: noStandings };
+      return { need: "listed", planned: peering.planned, standings: noStandings, nodeIds: new Map() };
     }
     const entries = this.#entries(peering, core);
     const known = entries.flatMap(({ identity, peer }) =>
       identity ? [[identityKey(peer), identity] as const] : [],
     );
     this.#identities = new Map(known);
+    const nodeIds = new Map(
+      entries.flatMap(({ identity, peer }) => (identity ? [[peer.peerString, identity.id]] : [])),
+    );
     const awaited = [...(peering.basis?.excluded?.values() ?? [])].filter((why) => why !== "elsewhere");
     const need = assessQuorumNeed(core.quorum, {
       claimed: new Set(known.map(([, { id }]) => id)),
@@ -102,7 +107,7 @@ export class Roster {
     });
     if (need === "listed") {
       probes.want("roster", []);
-      return { need, planned: peering.planned, standings: noStandings };
+      return { need, planned: peering.planned, standings: noStandings, nodeIds };
     }
     const standings = new Map(entries.map((entry) => [entry.peer.peerString, this.#standingOf(entry, core)]));
     const planned = needsRoom(need) ? promote(peering.planned, entries, standings) : peering.planned;
@@ -113,7 +118,7 @@ export class Roster {
       "roster",
       unconnected.map((entry) => ({ ...entry.question, isEager: isEager(entry) })),
     );
-    return { need, planned, standings };
+    return { need, planned, standings, nodeIds };
   }
 
   /** Only the administrator names static peers. */

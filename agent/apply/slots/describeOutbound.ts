@@ -27,6 +27,8 @@ const privateAddress = /^(10|192\.168|172\.(1[6-9]|2\d|3[01])|100\.(6[4-9]|[7-9]
 interface KnownPeers extends Pick<ChosenPeers, "peers" | "podAddresses"> {
   /** False if a validator may be missing from the peers, or the agent goes on without its node id. */
   readonly knowsAll: boolean;
+  /** The node ids of validators, also of those that the agent has not dialed. */
+  readonly nodeIds: Iterable<string>;
 }
 
 /**
@@ -35,7 +37,7 @@ interface KnownPeers extends Pick<ChosenPeers, "peers" | "podAddresses"> {
  */
 export function describeOutbound(
   connections: readonly CorePeer[],
-  { knowsAll, peers, podAddresses }: KnownPeers,
+  { knowsAll, nodeIds, peers, podAddresses }: KnownPeers,
   targets: readonly PeerTarget[],
   isSpared: (id: string) => boolean,
 ): readonly OutboundPeer[] {
@@ -45,7 +47,7 @@ export function describeOutbound(
     ...targets.flatMap((target) => target.addresses),
   ];
   const hosts = new Set(addresses.map(hostOf));
-  const ids = new Set(targets.map(({ connection }) => connection?.id));
+  const ids = new Set([...nodeIds, ...targets.map(({ connection }) => connection?.id)]);
   return connections.filter(isOutbound).map(({ address, ageSeconds = 0, id }) => ({
     id,
     address,

@@ -13,11 +13,17 @@ export function stallsInMs({ ledgerAgeSeconds }: CoreInfo): number {
  * True if Core does not hear its quorum: it has lost it, or has closed no ledger since its start. A Core that catches up
  * has old ledgers, but follows the network (recorded: d_catchup, 27.1.0).
  */
-export function lacksQuorum({ snapshot, wallTime }: Pick<SlotsInput, "snapshot" | "wallTime">): boolean {
+export function lacksQuorum({
+  history,
+  snapshot,
+  wallTime,
+}: Pick<SlotsInput, "history" | "snapshot" | "wallTime">): boolean {
   const { info } = snapshot.core;
   if (!info.ok) return true;
   const { ledgerAgeSeconds, ledgerNumber, startedOn, state } = info.value;
   if (state !== "Synced!") return state !== "Catching up";
-  const isFromEarlierRun = wallTime - ledgerAgeSeconds * 1_000 < Date.parse(startedOn);
+  // The wall clock may have been set back since Core's start. Once Core has been healthy, it is not needed.
+  const uptimeMs = wallTime - Date.parse(startedOn);
+  const isFromEarlierRun = !history.slots.hadQuorum && uptimeMs >= 0 && uptimeMs < ledgerAgeSeconds * 1_000;
   return ledgerNumber <= 1 || stallsInMs(info.value) <= 0 || isFromEarlierRun;
 }

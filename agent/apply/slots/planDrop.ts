@@ -99,15 +99,20 @@ function decideRoom(
   input: SlotsInput,
 ): DropDecision {
   const { history, now, settings, snapshot } = input;
-  const { core, peering, targets } = snapshot;
+  const { core, peering, roster, targets } = snapshot;
   const { dropBackoff, droppedPeers, messages } = history.slots;
   const isOwn = (peer: AnyPeer): boolean => isOwnNamespace(peer, settings);
   // If Core reaches a validator through a Service, only its node id identifies the connection.
   const unidentified = targets.filter(
     (other) => awaitsAnswer(other) && !staleConnectionOf(other.peer.peerString, snapshot.stale),
   );
-  const knowsAll = asksAll(snapshot) && unidentified.every(({ peer }) => isOwn(peer));
-  const known = { peers: [], ...peering.chosen, knowsAll };
+  // A validator beyond the budget is not dialed, so only the roster asks for its node id.
+  const hasStranger = targets.some(
+    ({ answer, connection, peer, planned }) =>
+      !planned && !connection && !answer && !roster.nodeIds.has(peer.peerString),
+  );
+  const knowsAll = asksAll(snapshot) && !hasStranger && unidentified.every(({ peer }) => isOwn(peer));
+  const known = { peers: [], ...peering.chosen, knowsAll, nodeIds: roster.nodeIds.values() };
   const outbound = describeOutbound(core.connections, known, targets, (id) => droppedPeers.isSpared(id));
   const hasNewcomer = outbound.some(({ ageSeconds, isListed }) => !isListed && ageSeconds < tenantsTurn);
   const awaitsId = unidentified.some(({ peer }) => hasNewcomer || isOwn(peer));

@@ -70,7 +70,7 @@ async function makeRoom({ bystanders, connection, target }: RoomDrop, context: S
   const isForeign = peer.nodeType !== "External" && !isOwnNamespace(peer, options.settings);
   dropBackoff.dropped({ validator, id, address, droppedId: connection.id, at }, isForeign);
   const slots = snapshot.core.connections.filter(isOutbound).length;
-  const hadQuorum = !lacksQuorum({ snapshot, wallTime: options.clock.now() });
+  const hadQuorum = !lacksQuorum({ history, snapshot, wallTime: options.clock.now() });
   droppedPeers.dropped({ connection, validator, validatorId: id, slots, bystanders, hadQuorum, at });
   if (before) refusals.dialed(peer.peerString, { ...before, outbound: before.outbound - 1 });
   // Dial at once: within 3 s, Core gives the slot to another peer (OverlayManagerImpl::tick).

@@ -162,6 +162,21 @@ describe("an agent whose Core has no free outbound slot", () => {
       assert.deepEqual(scene.states(), { v2: "connected", v3: "connected" });
     });
 
+  it("keeps the Service connection of a validator that its budget leaves undialed", async () => {
+    const [service, stranger] = ["10.96.0.9:11625", makeValidator(9, { namespace: "tenant" })];
+    const quorumSet = { threshold: 1, members: ["v1", "unlisted"] };
+    await crowded({ siblings: { quorumMember: false }, coreOf: () => ({ quorumSet }) });
+    scene.join(stranger, { passive: true, quorumMember: false });
+    scene.network.route(service, () => stranger.peerString);
+    giveSlotTo(service);
+    await scene.clock.advance(1_000);
+    await scene
+      .publish([...scene.peers, stranger])
+      .run()
+      .clock.advance(minute);
+    assert.deepEqual([dropped().length, dropped().includes(service)], [1, false]);
+  });
+
   it("keeps a validator's connection through a Service while its pod also calls", async () => {
     const [service, sibling] = ["10.96.0.2:11625", makeValidator(2)];
     const call = { address: sibling.peerString, direction: "inbound", id: "", authenticated: false } as const;

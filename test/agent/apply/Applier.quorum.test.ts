@@ -156,6 +156,21 @@ describe("an agent whose Core needs a validator that is not listed", () => {
     assert.equal(scene.status().drops?.yield, dropped().length);
   });
 
+  for (const [when, stepMs] of [
+    ["an hour", 60 * minute],
+    ["to just before Core's start", 100_000],
+  ] as const)
+    it(`gives no slot back while ledgers close, although the wall clock is set back ${when}`, async () => {
+      besideOthers(siblings);
+      scene.core.start();
+      await scene.clock.advance(10_000);
+      for (const { peerString } of siblings) scene.network.connect(scene.core, peerString);
+      await scene.run().clock.advance(minute);
+      scene.clock.wallOffset -= stepMs;
+      await scene.clock.advance(2 * minute);
+      assert.deepEqual(dropped(), []);
+    });
+
   it("reports that Core has no room if it may not drop", async () => {
     await loseQuorum("dead");
     await scene.clock.advance(30_000);

@@ -14,7 +14,7 @@ function protectedHosts(knowsAll: boolean): readonly string[] {
     authenticated: true,
     direction: "outbound",
   }));
-  return describeOutbound(connections, { peers: [], knowsAll }, [], () => false)
+  return describeOutbound(connections, { peers: [], knowsAll, nodeIds: [] }, [], () => false)
     .filter(({ isListed }) => isListed)
     .map(({ id }) => id);
 }
