@@ -69,7 +69,8 @@ export class CoreRules {
     const { network } = core.options;
     const dialed = network.pendingOf(core).filter(({ direction }) => direction === "outbound");
     const connection = [...network.connectionsOf(core), ...dialed].find((each) => each.address === address);
-    const checkedAt = core.requests.findLast(({ target }) => target.startsWith("/peers"))?.at ?? -Infinity;
+    const checkedAt =
+      core.requests.findLast(({ target }) => target === "/peers?fullkeys=true")?.at ?? -Infinity;
     const now = core.options.clock.monotonic();
     const before = connection !== undefined && shownSince(connection) <= checkedAt;
     if (before && now - checkedAt <= dialWindow)

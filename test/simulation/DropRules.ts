@@ -19,6 +19,9 @@ const flapWindow = 300_000;
 
 const mostInVain = 2;
 
+/** Milliseconds in which an agent makes room for other namespaces once: half an hour, on a fast clock. */
+const foreignPause = 1_600_000;
+
 /** Milliseconds after a drop within which the connection that it made room for must exist. */
 const helpsWithin = 10_000;
 
@@ -73,8 +76,17 @@ export class DropRules {
 
   /** True if the agent beside `core` may make room for `other`. */
   isEntitled(core: CoreModel, other: CoreModel): boolean {
-    const [own, others] = [this.#origins.get(core), this.#origins.get(other)];
-    return isInQuorumSet(core, other) || own?.validator.namespace === others?.validator.namespace;
+    return isInQuorumSet(core, other) || !this.isForeign(core, other);
+  }
+
+  /** True if the two Cores run in different namespaces. */
+  isForeign(core: CoreModel, other: CoreModel): boolean {
+    return this.#origins.get(core)?.validator.namespace !== this.#origins.get(other)?.validator.namespace;
+  }
+
+  /** True if the agent has made room for a validator of another namespace. */
+  madeForeignRoom(agent: SimulatedAgent, core: CoreModel): boolean {
+    return this.#attempts.get(agent)?.some(({ wanted }) => this.isForeign(core, wanted)) === true;
   }
 
   /** True if the agent has made room that did not help, and so may be backing off. */
@@ -83,7 +95,8 @@ export class DropRules {
   }
 
   /** Called when `/droppeer` ends a connection. */
-  dropped({ agent, core, dropPeers }: ValidatorPod, drop: RecordedDrop): void {
+  dropped(pod: ValidatorPod, drop: RecordedDrop): void {
+    const { agent, core, dropPeers } = pod;
     if (!agent) return;
     const { connection } = drop;
     const what = `${agent.process.name} drops ${connection.other.key} at ${connection.address}`;
@@ -95,12 +108,21 @@ export class DropRules {
     if (core.database.bans.size > 0) violated("and bans it");
     if (dropPeers === "never") violated("with DROP_PEERS=never");
     // `/droppeer` takes a key, so it hits whichever connection has replaced the one that the agent saw.
-    const checkedAt = core.requests.findLast(({ target }) => target.startsWith("/peers"))?.at ?? -Infinity;
+    const checkedAt = agent.look?.at ?? -Infinity;
     if (connection.dead || connection.authenticatedAt >= checkedAt || this.#isSuperseded(connection.other))
       return;
-    const objection =
-      dropPeers === "dead" ? "alive, with DROP_PEERS=dead" : this.#objection(agent, core, drop, checkedAt);
-    if (objection !== undefined) violated(objection);
+    const { droppedPeerRules, peering, roomRules } = this.#world;
+    const { direction, other } = connection;
+    const isOurs = direction === "outbound" && (this.isValidator(other) || peering.isStatic(other));
+    const objection = this.#objection(agent, core, drop, checkedAt);
+    if (dropPeers === "dead") violated("alive, with DROP_PEERS=dead");
+    else if (!isOurs) {
+      if (objection !== undefined) violated(objection);
+      droppedPeerRules.dropped(agent, pod, connection, drop.kept);
+    } else if (objection !== undefined && !droppedPeerRules.mayUndo(agent, other)) {
+      const untimely = roomRules.objectionToGivingBack(agent, pod);
+      if (untimely !== undefined) violated(`${objection}, ${untimely}`);
+    }
   }
 
   /** Called when an agent logs that it made room for a validator, which it names as `NAMESPACE/NAME`. */
@@ -118,6 +140,13 @@ export class DropRules {
     }
     const { startedOn } = core;
     const attempts = this.#attempts.get(agent)?.filter((each) => each.startedOn === startedOn) ?? [];
+    if (agent.look?.state === "Joining SCP" && !isInQuorumSet(core, wanted))
+      rules.violated(`${what}, which is not in its quorum set, while Core searches for its quorum`);
+    if (
+      this.isForeign(core, wanted) &&
+      attempts.some((each) => this.isForeign(core, each.wanted) && each.at > time.now() - foreignPause)
+    )
+      rules.violated(`${what}, its second drop for another namespace`);
     const inVain = attempts.filter(
       (each) =>
         each.wanted === wanted && !each.helped && !each.isExcused && each.at > time.now() - flapWindow,

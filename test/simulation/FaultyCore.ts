@@ -18,6 +18,9 @@ interface FaultyCoreOptions {
   /** Called before each mutating request. */
   readonly onConnect: (address: string) => void;
   readonly onReload: () => void;
+  readonly onDrop: () => void;
+  /** Called when Core tells its peers. */
+  readonly onPeers: () => void;
   /** Called when Core tells its quorum set. */
   readonly onQuorumSet: (keys: ReadonlySet<string>) => void;
 }
@@ -35,7 +38,11 @@ export class FaultyCore implements CoreApi {
   }
 
   peers(signal: AbortSignal): Promise<CoreResult<CorePeers>> {
-    return this.#call(signal, () => this.#options.core.peers(signal));
+    return this.#call(signal, async () => {
+      const answer = await this.#options.core.peers(signal);
+      if (answer.ok) this.#options.onPeers();
+      return answer;
+    });
   }
 
   connect(ip: string, port: number, signal: AbortSignal): Promise<CoreResult<void>> {
@@ -46,7 +53,10 @@ export class FaultyCore implements CoreApi {
   }
 
   dropPeer(id: string, signal: AbortSignal): Promise<CoreResult<void>> {
-    return this.#call(signal, () => this.#options.core.dropPeer(id, signal));
+    return this.#call(signal, () => {
+      this.#options.onDrop();
+      return this.#options.core.dropPeer(id, signal);
+    });
   }
 
   quorumSet(signal: AbortSignal): Promise<CoreResult<OwnQuorum>> {

@@ -26,6 +26,8 @@ interface OutsideQuorumOptions {
 export class OutsideQuorum {
   /** The validator or its relay. */
   readonly path: CoreModel;
+  /** The agents of Cores with fewer than eight slots have a MAX_DIALED_PEERS to match. */
+  readonly tellsSlots: boolean;
   readonly #options: OutsideQuorumOptions;
   readonly #cores: CoreModel[] = [];
   readonly #validator: CoreModel;
@@ -52,6 +54,7 @@ export class OutsideQuorum {
     };
     this.#losesDatabase = random.pick([0, 0.5, 1]);
     this.#needsSibling = random.chance(0.2);
+    this.tellsSlots = random.chance(0.5);
     this.#connectRelay();
   }
 

@@ -1,19 +1,13 @@
 import type { CoreModel } from "../lab/fake-core/CoreModel.ts";
-import { promptCore } from "./FaultyCore.ts";
+import { effectiveLimit, outboundOf } from "./CoreLook.ts";
 import type { SimulatedAgent } from "./SimulatedAgent.ts";
 import type { ValidatorPod } from "./Validator.ts";
 import type { World } from "./World.ts";
 
-/** Milliseconds for which a Core may lack the quorum that it would have alone: an agent looks every 30 s. */
+/** Milliseconds for which a Core may lack the quorum that it would have alone: an agent at rest looks every 30 s. */
 const longestBehind = 45_000;
 
-/** The most outbound peers with which Core still dials by itself, plus one. */
-function ownLimit(core: CoreModel): number {
-  const isCalled = core.options.network.connectionsOf(core).some(({ direction }) => direction === "inbound");
-  return isCalled ? core.outboundSlots : Math.min(3, core.outboundSlots);
-}
-
-/** Invariants for Cores whose quorum needs a validator that is not listed. */
+/** The promise that a validator which reaches its quorum without agents also does with them. */
 export class QuorumRules {
   readonly #world: World;
   /** Since when a Core has lacked the quorum that its twin has. */
@@ -23,10 +17,9 @@ export class QuorumRules {
     this.#world = world;
   }
 
-  /** Checks that a validator which reaches its quorum without agents also does with them. */
   check(agent: SimulatedAgent, pod: ValidatorPod): void {
-    const { rules, time } = this.#world;
-    if (!this.#isBehind(pod.core) || !this.#canAct(agent, pod)) {
+    const { cluster, rules, time } = this.#world;
+    if (!this.#isBehind(pod.core) || !agent.isUndisturbed(1_000) || isReported(agent, pod)) {
       this.#behindSince.delete(agent);
       return;
     }
@@ -34,7 +27,7 @@ export class QuorumRules {
     this.#behindSince.set(agent, since);
     if (time.now() - since <= longestBehind) return;
     this.#behindSince.delete(agent);
-    const peers = this.#world.cluster.network
+    const peers = cluster.network
       .connectionsOf(pod.core)
       .map(({ direction, other }) => `${other.key} ${direction}`);
     rules.violated(
@@ -49,11 +42,15 @@ export class QuorumRules {
     if (!network.hearsQuorumAlone(core) || network.hearsQuorum(core)) return false;
     // Core's backoff is random, so a twin may be luckier.
     const nextAttempt = core.database.peers.get(peering.outside.path.address)?.nextAttempt ?? 0;
-    const outbound = network.connectionsOf(core).filter(({ direction }) => direction === "outbound");
-    return nextAttempt <= time.now() || outbound.length >= ownLimit(core);
+    const connections = network.connectionsOf(core);
+    return (
+      nextAttempt <= time.now() ||
+      outboundOf(connections).length >= effectiveLimit(core.outboundSlots, connections)
+    );
   }
+}
 
-  #canAct({ process }: SimulatedAgent, { core, coreLatency }: ValidatorPod): boolean {
-    return core.answersPlainly && coreLatency === promptCore && !process.clock.stoodStill(2_000);
-  }
+/** An agent that may not give a slot back has to say that Core lacks one. */
+function isReported(agent: SimulatedAgent, { dropPeers }: ValidatorPod): boolean {
+  return dropPeers !== "auto" && agent.status().apply.noRoom !== undefined;
 }

@@ -4,7 +4,8 @@ import type { PeerProbe } from "../../agent/core/PeerProbe.ts";
 import type { AgentStatus } from "../../lib/contract/status/AgentStatus.ts";
 import { names } from "../../lib/contract/names.ts";
 import { ModelCoreApi } from "../lab/fake-core/ModelCoreApi.ts";
-import { FaultyCore } from "./FaultyCore.ts";
+import { type CoreLook, lookAt } from "./CoreLook.ts";
+import { FaultyCore, promptCore } from "./FaultyCore.ts";
 import type { SeededRandom } from "../lab/simulated/SeededRandom.ts";
 import type { SimulatedProcess } from "./SimulatedProcess.ts";
 import { Mount, type Validator, type ValidatorPod } from "./Validator.ts";
@@ -45,8 +46,10 @@ export interface SimulatedAgentOptions {
   readonly probe: PeerProbe;
   /** True time. */
   readonly time: () => number;
+  readonly hearsQuorum?: () => boolean;
   readonly onConnect: (agent: SimulatedAgent, address: string) => void;
   readonly onReload: (agent: SimulatedAgent) => void;
+  readonly onLook?: (agent: SimulatedAgent) => void;
 }
 
 /** The product's agent as a process of the simulated world. */
@@ -58,9 +61,15 @@ export class SimulatedAgent {
   readonly agent: Agent;
   /** The quorum set that the agent last read, and the start of the Core that told it. */
   quorumSet: { readonly keys: ReadonlySet<string>; readonly startedOn: string } | undefined;
+  look: CoreLook | undefined;
+  /** Core heard its quorum just before the agent's last drop. */
+  heardAtLastDrop = false;
+  readonly #options: SimulatedAgentOptions;
+  #disturbedAt = -Infinity;
 
   constructor(options: SimulatedAgentOptions) {
     const { onConnect, onReload, pod, probe, process, random } = options;
+    this.#options = options;
     this.process = process;
     this.identity = `${options.validator.namespace}/${options.validator.name}-0/${pod.uid}`;
     this.mount = new Mount(pod, process.clock, options.time);
@@ -68,7 +77,15 @@ export class SimulatedAgent {
       core: new ModelCoreApi(pod.core),
       clock: process.clock,
       random: random.fork(),
-      latency: () => pod.coreLatency,
+      latency: () => {
+        this.#noteDisturbance();
+        return pod.coreLatency;
+      },
+      onDrop: () => (this.heardAtLastDrop = options.hearsQuorum?.() === true),
+      onPeers: () => {
+        this.look = lookAt(pod.core);
+        options.onLook?.(this);
+      },
       onConnect: (address) => onConnect(this, address),
       onReload: () => onReload(this),
       onQuorumSet: (keys) => (this.quorumSet = { keys, startedOn: pod.core.startedOn }),
@@ -90,6 +107,21 @@ export class SimulatedAgent {
 
   status(): AgentStatus {
     return this.agent.status();
+  }
+
+  /** True if the agent has run, and its Core has answered it promptly and truly, for so many milliseconds. */
+  isUndisturbed(milliseconds: number): boolean {
+    this.#noteDisturbance();
+    const { active, clock } = this.process;
+    return (
+      active && !clock.stoodStill(milliseconds) && this.#disturbedAt < this.#options.time() - milliseconds
+    );
+  }
+
+  #noteDisturbance(): void {
+    const { core, coreLatency } = this.#options.pod;
+    const isTruthful = core.running && core.answersPlainly && Object.keys(core.script).length === 0;
+    if (!isTruthful || coreLatency !== promptCore) this.#disturbedAt = this.#options.time();
   }
 }
 
@@ -113,7 +145,7 @@ function settingsOf({ source, pod, staticPeers = [], validator }: SimulatedAgent
     candidate: watches ? "auto" : "true",
     reload: "auto",
     reloadPath: "/http-command?admin=true&command=config-reload",
-    maxDialedPeers: 8,
+    maxDialedPeers: pod.maxDialedPeers,
     health: { host: "127.0.0.1", port: 0 },
     dropPeers: pod.dropPeers,
     logLevel: "info",

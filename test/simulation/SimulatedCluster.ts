@@ -203,6 +203,7 @@ export class SimulatedCluster {
       core,
       network,
       dropPeers: "never",
+      maxDialedPeers: 8,
       mounted: undefined,
       mountedAt: -Infinity,
       presentSince: -Infinity,

@@ -17,6 +17,8 @@ export interface ValidatorPod {
   readonly network: SimulatedNetwork;
   /** Its agent's DROP_PEERS. */
   dropPeers: AgentSettings["dropPeers"];
+  /** Its agent's MAX_DIALED_PEERS. */
+  maxDialedPeers: number;
   /** The files that the kubelet has mounted. */
   mounted: MountedFiles | undefined;
   /** True time of the last swap to other content. */

@@ -5,10 +5,12 @@ import { defaultQuorum, majority } from "../lab/fake-core/Consensus.ts";
 import type { CoreModel } from "../lab/fake-core/CoreModel.ts";
 import { ModelProbe } from "../lab/fake-core/ModelProbe.ts";
 import { CoreRules } from "./CoreRules.ts";
+import { DroppedPeerRules } from "./DroppedPeerRules.ts";
 import { DropRules } from "./DropRules.ts";
 import { Peering } from "./Peering.ts";
 import { ProcessClock } from "../lab/simulated/ProcessClock.ts";
 import { QuorumRules } from "./QuorumRules.ts";
+import { RoomRules } from "./RoomRules.ts";
 import { Rules, ObservedEntries } from "./Rules.ts";
 import { SeededRandom } from "../lab/simulated/SeededRandom.ts";
 import { peersObjects } from "../lab/peersObjects.ts";
@@ -75,6 +77,8 @@ export class World {
   readonly rules: Rules;
   readonly sourceRules: SourceRules;
   readonly dropRules = new DropRules(this);
+  readonly droppedPeerRules = new DroppedPeerRules(this);
+  readonly roomRules = new RoomRules(this);
   readonly quorumRules = new QuorumRules(this);
   readonly peering: Peering;
   readonly source: "auto" | "endpointslices";
@@ -186,6 +190,8 @@ export class World {
       probe: new ModelProbe(this.cluster.network, pod.core),
       onConnect: (from, address) => this.#onConnect(from, validator, pod, address),
       time: () => this.time.now(),
+      hearsQuorum: () => this.cluster.network.hearsQuorum(pod.core),
+      onLook: (looking) => this.droppedPeerRules.looked(looking),
       onReload: (reloading) => {
         this.#coreRules.reloading(reloading.process.name, pod.core);
         this.sourceRules.reloading(reloading, pod);
@@ -250,7 +256,8 @@ export class World {
       api,
       past: (milliseconds) => cluster.past(milliseconds),
       speed: 0.9 + random.next() / 5,
-      wallOffset: random.integer(-hour, hour),
+      // An agent shares its Core's clock, and compares it with Core's start when it leaves Core room.
+      wallOffset: this.peering.outside ? 0 : random.integer(-hour, hour),
       onLine: ({ event, ...fields }) => {
         if (event === "discovery.changed") {
           const { added, removed } = fields as Readonly<Record<"added" | "removed", readonly string[]>>;
@@ -283,6 +290,7 @@ export class World {
     const key = `${validator.namespace}/${validator.name}`;
     const { address } = pod.core;
     pod.dropPeers = this.peering.drawDropPeers();
+    if (this.peering.outside?.tellsSlots === true) pod.maxDialedPeers = pod.core.outboundSlots;
     this.dropRules.started(validator, pod);
     this.#cores.set(address, pod.core);
     this.#addresses.set(key, (this.#addresses.get(key) ?? new Set()).add(address));
@@ -329,6 +337,11 @@ export class World {
     const decided = pod.core.requests.findLast(({ target }) => target === "/info")?.at ?? 0;
     const fresh = ageSeconds !== null && ageSeconds < 50 && agent.process.syncedAt < decided;
     this.trace.add(agent.process.name, `dials ${address}`);
+    const other = this.#cores.get(address);
+    const isListed =
+      other !== undefined && (this.dropRules.isValidator(other) || this.peering.isStatic(other));
+    if (isListed) this.roomRules.dialing(agent, pod, address);
+    else if (this.droppedPeerRules.dialing(agent, pod, address)) return;
     this.#coreRules.connecting(agent.process.name, pod.core, own, address, fresh);
     this.sourceRules.dialing(agent, pod, address, this.#cores.has(address));
   }

@@ -9,14 +9,23 @@ function describeConnection(core: CoreModel, { address, dead, other }: FakeConne
   return `${other.options.name} at ${address}${notes.length > 0 ? ` (${notes.join(", ")})` : ""}`;
 }
 
-function describeCore({ agent, core, dropPeers }: ValidatorPod): readonly string[] {
+function describeCore({ agent, core, dropPeers, maxDialedPeers }: ValidatorPod): readonly string[] {
   const { network, preferredKeys, preferredOnly, preferredPeers, quorumMember, quorumSet } = core.options;
   const connections = (direction: FakeConnection["direction"], slots: number): string => {
     const taken = network.connectionsOf(core).filter((each) => each.direction === direction);
     return `${direction}, ${taken.length} of ${slots}: ${taken.map((each) => describeConnection(core, each)).join(", ")}`;
   };
   const prefersKeys = preferredKeys && true;
-  const settings = { dropPeers, preferredOnly, preferredPeers, prefersKeys, quorumMember, quorumSet };
+  const settings = {
+    dropPeers,
+    maxDialedPeers,
+    dialBudget: agent?.status().apply.dialBudget,
+    preferredOnly,
+    preferredPeers,
+    prefersKeys,
+    quorumMember,
+    quorumSet,
+  };
   const peers = agent?.status().apply.peers ?? [];
   return [
     `Core at ${core.address} is ${core.state}: ${JSON.stringify(settings)}`,

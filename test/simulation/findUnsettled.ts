@@ -10,7 +10,7 @@ import type { Lease } from "../../lib/kube/election/Lease.ts";
 import type { ConfigMap } from "../../lib/kube/KubeObject.ts";
 import type { CoreModel } from "../lab/fake-core/CoreModel.ts";
 import { peersObjects } from "../lab/peersObjects.ts";
-import { isPromised } from "./promisedConnections.ts";
+import { ableToDial, isPromised, leavesRoom } from "./promisedConnections.ts";
 import type { ValidatorPod } from "./Validator.ts";
 import type { World } from "./World.ts";
 
@@ -187,9 +187,6 @@ function unsettledAgent(world: World, pod: ValidatorPod, status: AgentStatus): r
   return facts.filter(([well]) => !well).map(([, what]) => what);
 }
 
-/** The most peers that an agent has Core dial. Up to `dialed + 1` Cores form a full mesh; more connect indirectly. */
-const dialed = 8;
-
 type Running = ReturnType<World["cluster"]["running"]>[number];
 
 /** Two validators of one network whose Cores should be connected and are not. */
@@ -198,6 +195,7 @@ interface MissingConnection {
   readonly to: Running;
 }
 
+/** Agents that plan all validators form a full mesh. Those that plan fewer, or leave Core room, connect them indirectly. */
 export function missingConnections(world: World): readonly MissingConnection[] {
   const running = world.cluster.running();
   return running.flatMap((from) => {
@@ -205,9 +203,13 @@ export function missingConnections(world: World): readonly MissingConnection[] {
     const others = running.filter((other) => other.pod !== pod && other.pod.network === pod.network);
     const planned =
       others.length + (world.peering.isCrowded(pod.core) ? world.peering.staticPeers.length : 0);
-    const reached = planned > dialed ? reachedFrom(pod.core) : new Set(neighbours(pod.core));
-    return others
-      .filter(({ pod: { core } }) => !reached.has(core) && isPromised(world, pod, core))
-      .map((to) => ({ from, to }));
+    const direct = neighbours(pod.core);
+    const isMissing = ({ pod: { core } }: Running): boolean => {
+      if (direct.includes(core)) return false;
+      const able = ableToDial(world, pod, core);
+      const isPlanned = able.some((each) => planned <= each.maxDialedPeers && !leavesRoom(world, each));
+      return isPlanned || (able.length > 0 && !reachedFrom(pod.core).has(core));
+    };
+    return others.filter(isMissing).map((to) => ({ from, to }));
   });
 }

@@ -32,44 +32,84 @@ function joinedLater({ cluster }: World, { agent, core }: ValidatorPod, other: C
   );
 }
 
+/** Other namespaces get one slot by a drop, and a Core without its quorum keeps its slots for members. */
+function mustWait({ cluster, dropRules }: World, { agent, core }: ValidatorPod, other: CoreModel): boolean {
+  if (!cluster.network.hearsQuorum(core) && !isInQuorumSet(core, other)) return true;
+  if (!dropRules.isForeign(core, other)) return false;
+  return (
+    (agent !== undefined && dropRules.madeForeignRoom(agent, core)) ||
+    taken(core, "outbound").some(
+      (each) => dropRules.isValidator(each.other) && dropRules.isForeign(core, each.other),
+    )
+  );
+}
+
+/** True if Core may depend on the peer, or prefers it. */
+function mayBeSpared(core: CoreModel, { other }: FakeConnection): boolean {
+  const { network } = core.options;
+  return core.prefers(other) || (network.floodOf(core).get(other)?.unique ?? 0) > 0;
+}
+
 /** True if the pod's agent may drop a public peer for `other`, and that would help. */
 function mayMakeRoom(world: World, pod: ValidatorPod, other: CoreModel): boolean {
   const { dropRules, peering } = world;
   const { agent, core, dropPeers } = pod;
   if (dropPeers !== "auto" || core.options.preferredOnly === true) return false;
   if (!dropRules.isValidator(other) || !dropRules.isEntitled(core, other)) return false;
-  if (joinedLater(world, pod, other)) return false;
+  if (joinedLater(world, pod, other) || mustWait(world, pod, other)) return false;
   // A simulated quorum set may be empty. No real one is, so the agent takes that for a failure to read it.
   if (core.options.network.quorumSetOf(core).keys.length === 0) return false;
   const others = taken(core, "outbound").filter(
     (each) => !dropRules.isValidator(each.other) && !peering.isStatic(each.other),
   );
-  const droppable = others.filter((each) => !isInQuorumSet(core, each.other));
+  const droppable = others.filter((each) => !isInQuorumSet(core, each.other) && !mayBeSpared(core, each));
   // A preferred public peer comes back and evicts the validator.
   const prefersPublic = peering.publicPeers.cores.some((each) => core.prefers(each));
   const backsOff =
     agent !== undefined &&
-    dropRules.triedInVain(agent) &&
+    (dropRules.triedInVain(agent) || agent.status().apply.undoneDrop !== undefined) &&
     agent.status().apply.peers.some(({ refusal }) => refusal?.noDrop === "backoff");
   return others.length > reservedSlots(core) && droppable.length > 0 && !prefersPublic && !backsOff;
 }
 
+/**
+ * True if the pod's agent may have to leave its other slots to Core: it has two outbound validators, and the quorum set
+ * that it read has a member that the list does not show.
+ */
+export function leavesRoom({ cluster, dropRules, peering }: World, { agent, core }: ValidatorPod): boolean {
+  const isListed = (each: CoreModel): boolean => dropRules.isValidator(each) || peering.isStatic(each);
+  const running = [...cluster.running().map(({ pod }) => pod.core), ...peering.publicPeers.cores];
+  const listed = new Set(
+    running.filter((each) => isListed(each) && each.passphrase === core.passphrase).map(({ key }) => key),
+  );
+  const members = [...(agent?.quorumSet?.keys ?? [])];
+  const isAllListed = members.length > 0 && members.every((key) => listed.has(key));
+  return !isAllListed && taken(core, "outbound").filter(({ other }) => isListed(other)).length >= 2;
+}
+
 function mayDial(world: World, pod: ValidatorPod, other: CoreModel): boolean {
+  if (!world.peering.isCrowded(pod.core)) return true;
+  const isListed = world.dropRules.isValidator(other) || world.peering.isStatic(other);
   return (
+    isListed &&
     accepts(other, pod.core, "inbound") &&
     (accepts(pod.core, other, "outbound") || mayMakeRoom(world, pod, other))
   );
 }
 
+/** The pods, of this one and the other Core's, whose agents can connect the two. */
+export function ableToDial(world: World, pod: ValidatorPod, other: CoreModel): readonly ValidatorPod[] {
+  const opposite = world.cluster.running().find((each) => each.pod.core === other)?.pod;
+  return [
+    ...(mayDial(world, pod, other) ? [pod] : []),
+    ...(opposite && mayDial(world, opposite, pod.core) ? [opposite] : []),
+  ];
+}
+
 /**
- * True if the pod's Core must get a connection with `other`. Beside public peers, that takes a side that has a free
- * outbound slot, prefers the other, or may make room. Without public peers it always must.
+ * True if the pod's Core must get a connection with `other` that either agent plans. Beside public peers, that takes a side
+ * that has a free outbound slot, prefers the other, or may make room. Without public peers it always must.
  */
 export function isPromised(world: World, pod: ValidatorPod, other: CoreModel): boolean {
-  if (!world.peering.isCrowded(pod.core)) return true;
-  const { dropRules, peering } = world;
-  const isListed = dropRules.isValidator(other) || peering.isStatic(other);
-  if (isListed && mayDial(world, pod, other)) return true;
-  const opposite = world.cluster.running().find((each) => each.pod.core === other)?.pod;
-  return opposite !== undefined && dropRules.isValidator(pod.core) && mayDial(world, opposite, pod.core);
+  return ableToDial(world, pod, other).length > 0;
 }

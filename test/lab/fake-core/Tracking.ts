@@ -11,6 +11,7 @@ export interface CatchUp {
 
 /** A running Core's view of the network: the state in `/info`. Source: ApplicationImpl::getState, v27.1.0. */
 export class Tracking {
+  readonly startedAt: number;
   readonly #database: CoreDatabase;
   readonly #waits: boolean;
   #closes = false;
@@ -26,6 +27,7 @@ export class Tracking {
   /** `waits`: started with --wait-for-consensus. Without it, Core says `Synced!` at once. */
   constructor(database: CoreDatabase, startedAt: number, waits: boolean) {
     this.#database = database;
+    this.startedAt = startedAt;
     this.#waits = waits;
     this.knowsQuorum = database.ledger > 1;
     this.#heardAt = waits && database.ledger === 1 ? -Infinity : startedAt;

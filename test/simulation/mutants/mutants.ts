@@ -161,9 +161,9 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: "a Core that is down is taken for another network",
-    file: "agent/core/NetworkProbes.ts",
-    find: "if (error instanceof OtherNetworkError) continue;",
-    replace: "if (error instanceof Error) continue;",
+    file: "agent/core/askQuestion.ts",
+    find: "if (!(error instanceof OtherNetworkError)) throw error;",
+    replace: "if (!(error instanceof Error)) throw error;",
   },
   {
     name: "the mounted list counts, whatever the agent sees",
@@ -260,7 +260,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: "DROP_PEERS=dead makes room, too",
     seed: 3,
-    file: "agent/apply/slots/decideDrop.ts",
+    file: "agent/apply/slots/SlotsInput.ts",
     find: '"never" : dropPeers;',
     replace: '"never" : dropPeers === "dead" ? "auto" : dropPeers;',
   },
@@ -268,7 +268,7 @@ export const mutants: readonly Mutant[] = [
     name: "room is made for any tenant",
     seed: 2,
     file: "agent/apply/slots/decideDrop.ts",
-    find: 'if (!input.isOwnNamespace && !quorumSet.has(id)) return { reason: "foreign" };',
+    find: 'if (!input.isOwnNamespace && !isMember) return "foreign";',
     replace: "",
   },
   {
@@ -289,7 +289,7 @@ export const mutants: readonly Mutant[] = [
     name: "no slots stay with public peers",
     seed: 3,
     file: "agent/apply/slots/decideDrop.ts",
-    find: 'if (others.length <= Math.max(1, Math.floor(slots / 2))) return { reason: "reserved" };',
+    find: 'if (others.length <= reservedSlots(slots)) return { reason: "reserved" };',
     replace: "",
   },
   {
@@ -305,6 +305,60 @@ export const mutants: readonly Mutant[] = [
     file: "agent/apply/slots/decideDrop.ts",
     find: 'if (input.cause === "slots-full") return makeRoom(input);',
     replace: 'if (input.cause === "slots-full") return { reason: "reserved" };',
+  },
+  {
+    name: "the agent's dials leave Core no room",
+    file: "agent/apply/slots/leaveRoom.ts",
+    find: 'if (need === "listed") return',
+    replace: "if (need.length > 0) return",
+  },
+  {
+    name: "the limit of three is unknown",
+    file: "agent/apply/slots/slotUse.ts",
+    find: "const uncalledLimit = 3;",
+    replace: "const uncalledLimit = 8;",
+  },
+  {
+    name: "no slot is ever given back",
+    file: "agent/apply/slots/giveBack.ts",
+    find: "isAllowed && hasTries ? pickYield(use, input) : undefined",
+    replace: "undefined",
+  },
+  {
+    name: "a slot is given back while ledgers close",
+    file: "agent/apply/slots/giveBack.ts",
+    find: "if (!lacksQuorum(input)) return {",
+    replace: "if (now < 0) return {",
+  },
+  {
+    name: "the peer that gives most is dropped",
+    file: "agent/apply/slots/decideDrop.ts",
+    find: "spares.toSorted(leastGivingFirst(contributions, input.lacksQuorum));",
+    replace: "unprotected.toSorted(leastGivingFirst(contributions, input.lacksQuorum)).toReversed();",
+  },
+  {
+    name: "a dropped peer is not offered again",
+    file: "agent/apply/slots/followUp.ts",
+    find: 'return due && { do: "offer", connection: due.connection };',
+    replace: "return undefined;",
+  },
+  {
+    name: "a drop that stops ledgers is not undone",
+    file: "agent/apply/slots/followUp.ts",
+    find: "if (undo) return undo;",
+    replace: "",
+  },
+  {
+    name: "Core's search for its quorum is disturbed",
+    file: "agent/apply/slots/decideDrop.ts",
+    find: 'input.lacksQuorum && !isMember ? "searching" : undefined',
+    replace: "undefined",
+  },
+  {
+    name: "other namespaces get slot after slot",
+    file: "agent/apply/slots/decideDrop.ts",
+    find: 'if (input.isForeignSlotTaken) return "foreign-slot";',
+    replace: "",
   },
   {
     name: "a dead connection is kept",
