@@ -25,7 +25,7 @@ function list(group: readonly Pick<Scenario, "name" | "title">[]): string {
 const help = `Usage: STELLAR_CORE_BIN=FILE npm run test:core -- [options]
 
 Plays scenarios with real Cores and the product's agents, and prints tables of what was measured. Each of the two
-groups takes 15 to 25 minutes. Exit code 0 if all of it held. Without STELLAR_CORE_BIN, the path of a stellar-core, it is
+groups takes 15 minutes or more. Exit code 0 if all of it held. Without STELLAR_CORE_BIN, the path of a stellar-core, it is
 left out.
 
   --only NAME   this scenario or group alone; may be given more than once

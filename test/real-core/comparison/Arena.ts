@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import type { Comparison, Repeat } from "./Comparison.ts";
+import { measureWorkload } from "./measureWorkload.ts";
 import type { Outcome } from "./Row.ts";
 import { World, type WorldOptions } from "./World.ts";
 
@@ -12,7 +13,10 @@ interface ArenaOptions extends Omit<WorldOptions, "number" | "run"> {
 /** Milliseconds between the starts of two ordinary worlds. Starting is most of their work. */
 const apart = 2_500;
 
-/** Ordinary worlds that run at a time. Their 300 Cores keep most of one processor busy; with more, times mean nothing. */
+/** No world starts while the others use more than this share of the processors. On a busy machine, times mean nothing. */
+const mostWorkload = 0.5;
+
+/** Worlds that run at a time, with about ten Cores each. */
 const mostAtOnce = 30;
 
 function messageOf(error: unknown): string {
@@ -28,7 +32,7 @@ function brief(_key: string, value: unknown): unknown {
 export class Arena {
   readonly #options: ArenaOptions;
   readonly #worlds: Promise<unknown>[] = [];
-  #runningWeight = 0;
+  #running = 0;
   #lastWeight = 1;
   #ended = 0;
   #lastTurn = Promise.resolve();
@@ -66,9 +70,11 @@ export class Arena {
 
   async #awaitRoom(weight: number): Promise<void> {
     const { signal } = this.#options;
-    await delay(apart * this.#lastWeight, undefined, { signal });
-    while (this.#runningWeight + weight > mostAtOnce) await delay(apart, undefined, { signal });
-    this.#runningWeight += weight;
+    const pause = (): Promise<void> => delay(apart, undefined, { signal });
+    await delay(apart * (this.#lastWeight - 1), undefined, { signal });
+    let workload = await measureWorkload(pause);
+    while (workload > mostWorkload || this.#running >= mostAtOnce) workload = await measureWorkload(pause);
+    this.#running += 1;
     this.#lastWeight = weight;
   }
 
@@ -93,7 +99,7 @@ export class Arena {
       throw new Error(message, { cause: error });
     } finally {
       this.#ended += 1;
-      this.#runningWeight -= weight;
+      this.#running -= 1;
       await world.close();
     }
   }

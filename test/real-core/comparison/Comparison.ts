@@ -3,7 +3,7 @@ import type { World } from "./World.ts";
 
 /**
  * Plays one side of a comparison in a new world for each run, and resolves with the results in the order of runs.
- * `weight` says for how many ordinary worlds one of these counts, by the processor time that it needs.
+ * `weight` says for how many ordinary worlds the start of one of these counts: the next world waits that much longer.
  */
 export type Repeat = <Result>(
   side: string,

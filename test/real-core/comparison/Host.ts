@@ -64,7 +64,7 @@ export class Host {
   run({ command, directory, environment, log }: Program): void {
     const output = openSync(log, "a");
     // This process holds the stopwatch and is the API server, so it must not wait behind hundreds of programs.
-    const child = spawn("nice", ["nsenter", ...this.#enter, ...command], {
+    const child = spawn("nsenter", [...this.#enter, "nice", ...command], {
       cwd: directory,
       env: { PATH: process.env["PATH"], ...environment },
       stdio: ["ignore", output, output],
