@@ -67,7 +67,6 @@ export class Agent {
   readonly #mounted: MountedList;
   readonly #selection: PeerSelection;
   readonly #applier: Applier;
-  #started = false;
 
   constructor(options: AgentOptions) {
     this.#options = options;
@@ -133,7 +132,6 @@ export class Agent {
       },
       `agent ${version} started for ${settings.pod.namespace}/${settings.pod.name}, Core at ${settings.coreUrl}`,
     );
-    this.#started = true;
     const tasks: Readonly<Record<string, Task>> = {
       discovery: (inner) => this.#discovery.run(inner),
       election: (inner) => this.#election.run(inner),
@@ -142,11 +140,6 @@ export class Agent {
       events: (inner) => this.#recorder.run(inner),
     };
     await runTasks(tasks, signal);
-  }
-
-  /** True once the loops run, and from then on. */
-  started(): boolean {
-    return this.#started;
   }
 
   /** The answer to `/status`. */

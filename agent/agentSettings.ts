@@ -17,3 +17,14 @@ export function parseAgentSettings(environment: Readonly<Record<string, string |
   if (problems.length > 0) throw new ConfigurationError(problems);
   return settings;
 }
+
+const { coreUrl, health, logLevel, peersNamespace, reloadPath } = agentVariables;
+
+const servingVariables = { coreUrl, health, logLevel, peersNamespace, reloadPath };
+
+/** The settings with which an agent reports that its other settings are invalid. An invalid one is undefined. */
+export function readServingSettings(
+  environment: Readonly<Record<string, string | undefined>>,
+): Partial<SettingsOf<typeof servingVariables>> {
+  return readSettings(servingVariables, environment).settings;
+}

@@ -1,5 +1,6 @@
 import { describeDropped } from "../lib/kube/ObjectFilter.ts";
 import { HttpKubeApi } from "../lib/kube/http/HttpKubeApi.ts";
+import type { KubeConnection } from "../lib/kube/KubeConnection.ts";
 import { loadKubeConnection } from "../lib/kube/loadKubeConnection.ts";
 import { createLog } from "../lib/runtime/createLog.ts";
 import { runProgram } from "../lib/runtime/runProgram.ts";
@@ -11,10 +12,12 @@ import { HttpCoreApi } from "./core/HttpCoreApi.ts";
 import { peerProbe } from "./core/PeerProbe.ts";
 import { fileSystemAccess } from "./files/DirectoryAccess.ts";
 import { keptFields } from "./keptFields.ts";
-import { parseAgentSettings } from "./agentSettings.ts";
+import { type AgentSettings, parseAgentSettings, readServingSettings } from "./agentSettings.ts";
 import { AgentHttpServer } from "./status/AgentHttpServer.ts";
 import { AgentMetrics } from "./status/AgentMetrics.ts";
+import { CoreHealthCheck } from "./status/CoreHealthCheck.ts";
 import { formerEventField } from "./status/deprecated.ts";
+import { type Supervised, Supervisor } from "./Supervisor.ts";
 
 const environment = process.env;
 let network = "";
@@ -27,16 +30,23 @@ const log = createLog({
   context: (event) => ({ network, ...formerEventField(event) }),
 });
 
-async function run(signal: AbortSignal): Promise<void> {
+/** In a pod, an exit would take Core out of its Services. Elsewhere, the exit code tells the caller what is wrong. */
+const keepsRunning = Boolean(environment["KUBERNETES_SERVICE_HOST"]);
+
+/** @throws ConfigurationError */
+function configure(): { readonly settings: AgentSettings; readonly connection: KubeConnection } {
   const settings = parseAgentSettings(environment);
-  log.level = settings.logLevel;
   const connection = loadKubeConnection({
     clock,
     kubeconfig: environment["KUBECONFIG"],
     serviceHost: environment["KUBERNETES_SERVICE_HOST"],
     servicePort: environment["KUBERNETES_SERVICE_PORT"],
   });
-  const metrics = new AgentMetrics({ version, installation: settings.peersNamespace });
+  return { settings, connection };
+}
+
+function createAgent(core: HttpCoreApi, metrics: AgentMetrics): Supervised {
+  const { settings, connection } = configure();
   const api = new HttpKubeApi({
     connection,
     clock,
@@ -50,7 +60,7 @@ async function run(signal: AbortSignal): Promise<void> {
   const agent = new Agent({
     settings,
     api,
-    core: new HttpCoreApi({ url: settings.coreUrl, reloadPath: settings.reloadPath, clock }),
+    core,
     probe: peerProbe,
     directoryAccess: fileSystemAccess,
     clock,
@@ -63,21 +73,43 @@ async function run(signal: AbortSignal): Promise<void> {
       metrics.network(name);
     },
   });
-  const server = new AgentHttpServer({
-    ...settings.health,
-    clock,
-    log,
-    registry: metrics.registry,
-    heartbeats: agent.heartbeats,
-    started: () => agent.started(),
-    status: () => agent.status(),
-  });
+  return { agent, close: () => api.close() };
+}
+
+async function run(signal: AbortSignal): Promise<void> {
+  if (!keepsRunning) configure();
+  const {
+    coreUrl,
+    health,
+    logLevel,
+    peersNamespace = "",
+    reloadPath = "",
+  } = readServingSettings(environment);
+  log.level = logLevel ?? log.level;
+  const metrics = new AgentMetrics({ version, installation: peersNamespace });
+  const core = new HttpCoreApi({ url: coreUrl ?? "", reloadPath, clock });
+  const coreHealth = new CoreHealthCheck({ core, clock, signal });
+  const create = (): Supervised => createAgent(core, metrics);
+  const supervisor = new Supervisor({ create, keepsRunning, clock, random, log });
+  const server =
+    health &&
+    new AgentHttpServer({
+      ...health,
+      clock,
+      log,
+      keepsRunning,
+      registry: metrics.registry,
+      heartbeats: () => supervisor.heartbeats(),
+      started: () => supervisor.started(),
+      failure: () => supervisor.failure(),
+      status: () => supervisor.status(),
+      checkCore: async () => (coreUrl === undefined ? "the agent's CORE_URL is invalid" : coreHealth.check()),
+    });
   try {
-    await server.listen();
-    await agent.run(signal);
+    await server?.listen();
+    await supervisor.run(signal);
   } finally {
-    await server.close();
-    api.close();
+    await server?.close();
   }
 }
 

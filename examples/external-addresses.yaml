@@ -1,6 +1,7 @@
 # Validators that others reach at another address than their pod's, for instance from a second cluster. For peers
 # outside of this cluster, which run no agent here, set the chart's value instead:
 #   agent.discovery.staticPeers: ["198.51.100.7:11625", "testnet=core.example:11625"]
+# Give the Service behind each such address publishNotReadyAddresses: true, as in node-drains.yaml.
 apiVersion: v1
 kind: Namespace
 metadata:

@@ -8,6 +8,10 @@
 #   core:
 #     labels:
 #       stellar.org/node-type: Validator
+#
+# Let each Service of the peer port accept peers while the agent is down:
+#
+#   kubectl -n sdf-core patch service SERVICE --type merge -p '{"spec":{"publishNotReadyAddresses":true}}'
 apiVersion: v1
 kind: Namespace
 metadata:

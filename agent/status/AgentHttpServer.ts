@@ -1,10 +1,10 @@
 import type { FastifyReply, FastifyRequest } from "fastify";
 import type { Registry } from "prom-client";
-import { annotations } from "../../lib/contract/names.ts";
+import { annotations, names } from "../../lib/contract/names.ts";
 import type { Clock } from "../../lib/runtime/Clock.ts";
 import type { Heartbeat } from "../../lib/runtime/Heartbeat.ts";
 import type { Log } from "../../lib/runtime/Log.ts";
-import { ProbeServer } from "../../lib/runtime/serving/ProbeServer.ts";
+import { answerProbe, ProbeServer } from "../../lib/runtime/serving/ProbeServer.ts";
 import { SharedRender } from "../../lib/runtime/serving/SharedRender.ts";
 
 export interface AgentHttpServerOptions {
@@ -15,14 +15,20 @@ export interface AgentHttpServerOptions {
   readonly log: Log;
   readonly registry: Registry;
   /** The loops to check for progress. */
-  readonly heartbeats: readonly Heartbeat[];
+  readonly heartbeats: () => readonly Heartbeat[];
   /** True once all loops run, and from then on. */
   readonly started: () => boolean;
   /** The content of `/status`. */
   readonly status: () => unknown;
+  /** Why the loops don't run; undefined while they do. */
+  readonly failure: () => string | undefined;
+  /** Why Core is not healthy; undefined if it is. */
+  readonly checkCore: () => Promise<string | undefined>;
+  /** Whether the agent goes on without a server, whatever is wrong with the address. */
+  readonly keepsRunning: boolean;
 }
 
-const paths = ["/healthz", "/readyz", "/metrics", "/status"];
+const paths = ["/healthz", "/readyz", "/metrics", "/status", names.coreHealthPath];
 
 /** Answers a request that matches no route: 405 for a write to a known path, otherwise 404. */
 function notFound({ url }: FastifyRequest, reply: FastifyReply): FastifyReply {
@@ -38,8 +44,14 @@ function describeOverdue(heartbeats: readonly Heartbeat[]): readonly string[] {
   });
 }
 
+/** A Status object of Kubernetes, so that a client behind the API server's proxy can tell it from a closed port. */
+function failedStatus(message: string): object {
+  const reason = names.agentFailedReason;
+  return { kind: "Status", apiVersion: "v1", status: "Failure", code: 503, reason, message };
+}
+
 /**
- * The agent's ProbeServer, with `/status`, which shows no secrets. `/healthz` succeeds while all loops make progress,
+ * The agent's ProbeServer, with `/core/healthz` and `/status`, which shows no secrets. `/healthz` succeeds while all loops make progress,
  * even if the API or Core fails.
  */
 export class AgentHttpServer {
@@ -47,34 +59,45 @@ export class AgentHttpServer {
   readonly #server: ProbeServer;
 
   constructor(options: AgentHttpServerOptions) {
-    const { clock, heartbeats, started, status } = options;
+    const { checkCore, clock, failure, heartbeats, started, status } = options;
     this.#options = options;
     this.#server = new ProbeServer({
       ...options,
-      liveness: () => describeOverdue(heartbeats),
+      liveness: () => describeOverdue(heartbeats()),
       readiness: () => (started() ? [] : ["starting"]),
       notFound,
     });
     const json = new SharedRender(clock, () => `${JSON.stringify(status(), undefined, 2)}\n`);
-    this.#server.get("/status", async (_request, reply) =>
-      reply.type("application/json; charset=utf-8").send(await json.get()),
-    );
+    this.#server.get("/status", async (_request, reply) => {
+      const problem = failure();
+      if (problem !== undefined) return reply.code(503).send(failedStatus(problem));
+      return reply.type("application/json; charset=utf-8").send(await json.get());
+    });
+    this.#server.get(names.coreHealthPath, async (_request, reply) => {
+      const problem = await checkCore();
+      return answerProbe(problem === undefined ? [] : [problem], reply);
+    });
   }
 
   /**
    * Resolves with the port once the server accepts requests, or with undefined if another program has the port, as may
    * happen on the node's network. It does not wait for the port: that program could not take it back after a restart.
-   * Rejects if the address is unusable.
+   * Rejects if the address is unusable, unless `keepsRunning` is set.
    */
   async listen(): Promise<number | undefined> {
-    const { host, port, log } = this.#options;
+    const { host, keepsRunning, log, port } = this.#options;
     try {
       return await this.#server.listen();
     } catch (error) {
-      if ((error as NodeJS.ErrnoException).code !== "EADDRINUSE") throw error;
+      const { code } = error as NodeJS.ErrnoException;
+      if (code !== "EADDRINUSE" && !keepsRunning) throw error;
+      const cause =
+        code === "EADDRINUSE"
+          ? `another program has port ${port}`
+          : `can't listen on ${host}:${port} (${code})`;
       log.warn(
         { event: "http.unavailable", host, port },
-        `another program has port ${port}, so this agent works without health, metrics and status; set another port with the annotation ${annotations.healthPort} on the pod's template`,
+        `${cause}, so this agent works without health, metrics and status; set another port with the annotation ${annotations.healthPort} on the pod's template`,
       );
       return undefined;
     }

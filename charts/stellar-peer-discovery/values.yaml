@@ -107,8 +107,8 @@ provisioner:
   # The name of the Lease that elects the replica that runs the provisioner.
   lease: stellar-peers-provisioner
   # What to do about validator pods without an agent: off only reports them, and evict replaces them one at a time
-  # while the others are ready. evict needs readiness probes that wait for Core's state `Synced!`, and does not work
-  # with the operator, which forbids evictions.
+  # while the others are ready. evict needs readiness probes that wait for Core's state `Synced!`, such as that of
+  # agent.readiness, and does not work with the operator, which forbids evictions.
   remediation: "off"
   # The names of other clusters whose validators are peers, too, such as [west]. Each needs the Secret that `kubectl
   # stellar-peers link` prints.
@@ -194,6 +194,10 @@ agent:
   # or auto (also one outbound peer, to make room for a validator of yours or for Core's own dials). The annotation
   # drop-peers overrides it.
   dropPeers: auto
+  # Gives the agents of validators a readiness probe, so that a pod is Ready only while its Core is healthy. Disruption
+  # budgets and StatefulSets then wait for a synced Core. Read docs/node-drains.md first. The annotation readiness
+  # overrides it.
+  readiness: false
   # The agent's log level: trace, debug, info, warn, error, fatal or silent.
   logLevel: info
 

@@ -1,3 +1,4 @@
+import { names } from "../../lib/contract/names.ts";
 import { ApiError } from "../../lib/kube/ApiError.ts";
 import type { CallOptions } from "../../lib/kube/KubeApi.ts";
 import type { ClusterClient } from "./ClusterClient.ts";
@@ -28,6 +29,7 @@ const maxMessage = 300;
 
 export function causeOf({ reason, status }: ApiError): RouteFailure["cause"] {
   if (reason === webSocketRefused) return "noWebSockets";
+  if (reason === names.agentFailedReason) return "rejected";
   if (status === 403) return "forbidden";
   return status === 401 || status === 404 || reason === "InvalidAnswer" ? "rejected" : "unreachable";
 }

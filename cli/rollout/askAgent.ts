@@ -1,3 +1,4 @@
+import { names } from "../../lib/contract/names.ts";
 import { ApiError } from "../../lib/kube/ApiError.ts";
 import { type ClusterPod, objectKey } from "../../lib/kube/KubeObject.ts";
 import { type AgentAnswer, type AgentApi, observeAgents } from "../status/observeAgents.ts";
@@ -14,6 +15,8 @@ export async function askAgent(
     proxyPod: async (port, path, options) => {
       const answer = await asker.ask(port, path, options);
       if (answer.state === "answered") return answer.value;
+      const own = answer.failures.find(({ error }) => error.reason === names.agentFailedReason);
+      if (own) throw own.error;
       failure = answer.detail;
       throw new ApiError({ status: 0, reason: "ConnectionFailed", message: failure });
     },

@@ -1,6 +1,7 @@
 /** How a pod between its removal and its return looks to a run that did not remove it. */
 import type { ClusterPod } from "../../lib/kube/KubeObject.ts";
 import { isValidator } from "../../webhook/inject/Pod.ts";
+import { hasCoreProbe } from "../../webhook/inject/readiness.ts";
 import { isReady } from "../../webhook/provision/survey/podHealth.ts";
 import { statusOf } from "../cluster/podContainers.ts";
 import type { Survey, Validator } from "./CoreSurvey.ts";
@@ -65,6 +66,9 @@ export function describeAbsence(validator: Validator): string {
 /** True for a pod that is known not to serve. A Core that only waits for its stopped network is not at fault. */
 export function isDown(validator: Validator, { validators }: Survey): boolean {
   const { core, pod } = validator;
-  if (!isReady(pod) || ["down", "terminating", "booting"].includes(core.state)) return true;
-  return core.state === "answers" && !isUp(validator) && validators.some(isUp);
+  const isBehind = core.state === "answers" && !isUp(validator);
+  // The agent's probe fails in every pod of a stopped network.
+  const failsOtherProbe = !isReady(pod) && !(isBehind && hasCoreProbe(pod));
+  if (failsOtherProbe || ["down", "terminating", "booting"].includes(core.state)) return true;
+  return isBehind && validators.some(isUp);
 }

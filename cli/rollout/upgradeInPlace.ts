@@ -1,5 +1,7 @@
 import { annotations, names } from "../../lib/contract/names.ts";
 import { type ClusterPod, objectKey } from "../../lib/kube/KubeObject.ts";
+import { hasCoreProbe, isEarlierVersion } from "../../webhook/inject/readiness.ts";
+import { isReady } from "../../webhook/provision/survey/podHealth.ts";
 import { agentOf, statusOf } from "../cluster/podContainers.ts";
 import { CommandError } from "../CommandError.ts";
 import type { AgentAnswer } from "../status/observeAgents.ts";
@@ -51,10 +53,19 @@ async function checkNewAgent(
   if (!is?.state?.running || is.containerID === was?.containerID)
     return { pod: name, waiting: "the kubelet starts the new agent" };
   const answer = await askAgent(pod, context);
+  if (answer.state !== "seen" && answer.hasFailed)
+    throw new CommandError(`${name}: the new agent has stopped: ${answer.detail}`);
   if (answer.state !== "seen")
     return { pod: name, waiting: `the new agent does not answer: ${answer.detail}` };
+  const { version } = answer.value;
+  if (hasCoreProbe(pod) && isEarlierVersion(version))
+    throw new CommandError(
+      `${name}: agent ${version} lacks ${names.coreHealthPath}, so the pod would never be Ready; turn readiness off and use --restart`,
+    );
   const regression = old.state === "seen" ? findRegression(old.value, answer.value) : undefined;
   if (regression !== undefined) return { pod: name, waiting: regression };
+  if (hasCoreProbe(pod) && isReady(before) && !isReady(pod))
+    return { pod: name, waiting: "the new agent's readiness probe has not passed yet" };
   return { done: answer.value };
 }
 

@@ -41,6 +41,16 @@ function silent(pod: string, detail: string): Finding {
   };
 }
 
+function failed(pod: string, detail: string): Finding {
+  return {
+    severity: "problem",
+    code: "agent-not-running",
+    detail: `${pod}: its container runs, but the agent has stopped: ${detail}`,
+    pod,
+    action: logsOf(pod),
+  };
+}
+
 /** Findings about which peers an agent uses and where it gets them. */
 function viewFindings(
   { failures = [], pod, view }: AnsweringAgent,
@@ -148,6 +158,7 @@ function ofOne(
   onlyReports: boolean,
   answer: AgentAnswer | undefined,
 ): readonly Finding[] {
+  if (answer?.state === "unreachable" && answer.hasFailed) return [failed(agent.pod, answer.detail)];
   if (!agent.answers) return [silent(agent.pod, agent.detail)];
   if (answer?.state !== "seen") return [];
   return [

@@ -1,6 +1,6 @@
 import validateStatus from "../../lib/contract/status/agentStatus.schema.generated.js";
 import { agentVariables } from "../../lib/contract/settings/agentVariables.ts";
-import { annotations } from "../../lib/contract/names.ts";
+import { annotations, names } from "../../lib/contract/names.ts";
 import { readName, readRecord } from "../../lib/contract/readFields.ts";
 import { ApiError } from "../../lib/kube/ApiError.ts";
 import { type ClusterPod, objectKey } from "../../lib/kube/KubeObject.ts";
@@ -32,7 +32,12 @@ export type AgentAnswer =
       /** The first place where the answer does not match the schema of `/status`. */
       readonly mismatch?: string;
     }
-  | { readonly state: "unreachable" | "forbidden"; readonly detail: string };
+  | {
+      readonly state: "unreachable" | "forbidden";
+      readonly detail: string;
+      /** The agent's process answers that its loops don't run. */
+      readonly hasFailed?: true;
+    };
 
 /** Number of agents queried concurrently. */
 const concurrency = 16;
@@ -99,6 +104,7 @@ async function ask(pod: ClusterPod, { api, mayAsk, signal }: Asking): Promise<Ag
     signal.throwIfAborted();
     if (!(error instanceof ApiError)) throw error;
     const detail = error.message.slice(0, maxTextLength);
+    if (error.reason === names.agentFailedReason) return { state: "unreachable", detail, hasFailed: true };
     if (error.status !== 403) return { state: "unreachable", detail };
     if (!(await mayAsk(namespace))) return { state: "forbidden", detail };
     return {

@@ -9,6 +9,10 @@ export const names = {
   /** Value of the label managed-by on objects that the webhook or the provisioner created. */
   manager: "stellar-peer-discovery",
   container: "peer-agent",
+  /** On the agent's port: answers 200 while Core is healthy. */
+  coreHealthPath: "/core/healthz",
+  /** The reason of the Status object with which `/status` answers while the agent's loops don't run. */
+  agentFailedReason: "AgentFailed",
   /** The agents' field manager. They write the lists of installations, never a copy. */
   agentFieldManager: "stellar-peer-agent",
   peersVolume: "stellar-peers",
@@ -64,6 +68,7 @@ export const annotations = {
   reload: "peer-discovery.stellar.org/reload",
   reloadPath: "peer-discovery.stellar.org/reload-path",
   dropPeers: "peer-discovery.stellar.org/drop-peers",
+  readiness: "peer-discovery.stellar.org/readiness",
   logLevel: "peer-discovery.stellar.org/log-level",
   candidate: "peer-discovery.stellar.org/candidate",
   healthPort: "peer-discovery.stellar.org/health-port",

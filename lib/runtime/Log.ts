@@ -3,9 +3,10 @@ export const eventNames = {
   "agent.started": "the agent started with this configuration",
   "agent.stopping": "a signal asked the agent to stop",
   "agent.stopped": "the agent stopped after a signal",
-  "agent.failed": "the agent exits after a fatal error",
+  "agent.failed": "a loop of the agent failed; in a pod it starts again, elsewhere the agent exits",
   "log.lost": "earlier log lines could not be written, for example because the disk was full",
-  "configuration.invalid": "a setting is invalid; the program exits",
+  "configuration.invalid":
+    "a setting is invalid; the program exits, but an agent in a pod waits and reports it",
   "discovery.source": "the source of validators was chosen or changed",
   "discovery.static": "the static peers changed, or now come from another source",
   "discovery.synced": "the agent has read all validators from the API for the first time",
@@ -54,7 +55,7 @@ export const eventNames = {
   "object.dropped": "an API object is too large and ignored",
   "http.listening": "the HTTP server accepts requests",
   "http.unavailable":
-    "another program has the agent's port; the agent works without its HTTP server until it restarts",
+    "the agent can't listen on its port; the agent works without its HTTP server until it restarts",
   "http.failed": "a request failed",
   "webhook.started": "the webhook started with this configuration",
   "webhook.stopping": "a signal asked the webhook to stop",

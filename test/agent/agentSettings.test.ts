@@ -51,6 +51,7 @@ describe("the agent's environment", () => {
       maxDialedPeers: 8,
       dropPeers: "never",
       health: { host: "::", port: 11_627 },
+      readinessProbe: false,
       logLevel: "info",
     });
   });
@@ -98,6 +99,7 @@ describe("the agent's environment", () => {
       maxDialedPeers: 12,
       dropPeers: "dead",
       health: { host: "::1", port: 0 },
+      readinessProbe: false,
       logLevel: "debug",
     });
     assert.deepEqual(staticPeers[0], {
@@ -153,6 +155,7 @@ describe("the agent's environment", () => {
     PEERS_DIR: ["peers", "./peers"],
     POLL_INTERVAL: ["soon", "30", "0s", "999ms", "10m1s", "1h", "-30s"],
     LOOPBACK_PEERS: ["yes", "1"],
+    READINESS_PROBE: ["yes", "1"],
     CANDIDATE: ["yes"],
     DISCOVERY_SOURCE: ["pods"],
     DISCOVERY_SELECTOR: ["a=b=c", "a in b", "=a", "a,,b"],

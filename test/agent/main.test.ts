@@ -7,6 +7,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { it } from "node:test";
 import { fileURLToPath } from "node:url";
+import { statusError } from "../../lib/kube/http/statusError.ts";
+import { observeAgents } from "../../cli/status/observeAgents.ts";
+import { assessStatus } from "../../cli/status/assessStatus.ts";
+import { makePod } from "../lab/fixtures/makePod.ts";
+import { statusObservation } from "../lab/fixtures/statusObservation.ts";
+import { freePort } from "../lab/stage/freePort.ts";
 import { systemClock } from "../../lib/runtime/Clock.ts";
 import { MemoryApi } from "../lab/memory-api/MemoryApi.ts";
 import { MemoryApiServer } from "../lab/memory-api/MemoryApiServer.ts";
@@ -90,3 +96,46 @@ it("an agent whose port another program has does its work without it", async (t)
   );
   assert.deepEqual(await agent.stop(), { code: 0, signal: null });
 });
+
+for (const [what, wrong, reason] of [
+  ["a wrong setting", { RELOAD: "perhaps" }, /RELOAD is "…", and must be/],
+  ["credentials that it can't read", {}, /absent can't be used to reach the API server/],
+] as const)
+  it(`an agent in a pod with ${what} keeps running, and status reports it as a problem`, async (t) => {
+    const directory = await mkdtemp(join(tmpdir(), "agent-failed-"));
+    t.after(() => rm(directory, { recursive: true, force: true }));
+    const address = `127.0.0.1:${await freePort()}`;
+    const agent = new ManagedProcess({
+      name: "agent",
+      program,
+      environment: {
+        KUBERNETES_SERVICE_HOST: "127.0.0.1",
+        KUBECONFIG: join(directory, "absent"),
+        POD_NAME: "alpha-0",
+        POD_NAMESPACE: "stellar",
+        POD_UID: "c0ffee",
+        POD_IP: "10.0.0.1",
+        CORE_URL: "http://127.0.0.1:1",
+        HEALTH_ADDRESS: address,
+        ...wrong,
+      },
+      logFile: join(directory, "agent.log"),
+    });
+    t.after(() => agent.stop());
+    await eventually("it says so", longPatience, () => agent.logged("configuration.invalid").length > 0);
+    const get = (path: string): Promise<Response> => fetch(`http://${address}${path}`);
+    assert.equal((await get("/healthz")).status, 200);
+    assert.equal(await (await get("/core/healthz")).text(), "nothing answers at Core's HTTP port\n");
+    const proxyPod = async (): Promise<never> => {
+      const answer = await get("/status");
+      throw statusError(answer.status, await answer.text());
+    };
+    const pods = [makePod("alpha-0", { namespace: "validators", agent: "1" })];
+    const agents = await observeAgents({ proxyPod, may: () => Promise.resolve(true) }, pods, t.signal);
+    const finding = assessStatus(statusObservation({ agents })).findings.find(
+      ({ code }) => code === "agent-not-running",
+    );
+    assert.equal(finding?.severity, "problem");
+    assert.match(finding.detail, reason);
+    assert.deepEqual(await agent.stop(), { code: 0, signal: null });
+  });

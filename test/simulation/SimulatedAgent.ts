@@ -148,6 +148,7 @@ function settingsOf({ source, pod, staticPeers = [], validator }: SimulatedAgent
     maxDialedPeers: pod.maxDialedPeers,
     health: { host: "127.0.0.1", port: 0 },
     dropPeers: pod.dropPeers,
+    readinessProbe: false,
     logLevel: "info",
   };
 }

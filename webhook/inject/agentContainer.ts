@@ -1,8 +1,10 @@
 import type { V1Container, V1EnvVar, V1Probe, V1SecurityContext } from "@kubernetes/client-node";
 import { names } from "../../lib/contract/names.ts";
+import { agentVariables } from "../../lib/contract/settings/agentVariables.ts";
 import type { AgentOptions } from "./agentOptions.ts";
 import type { InjectionSettings } from "./injectionSettings.ts";
 import { isValidator, type Pod } from "./Pod.ts";
+import { findReadinessObstacle, hasMeshProxy } from "./readiness.ts";
 import type { ContainerResources } from "./resources/planResources.ts";
 
 const fields = {
@@ -46,11 +48,18 @@ export function agentValues(
   };
 }
 
+function getsReadinessProbe(pod: Pod, { image, readiness }: AgentOptions): boolean {
+  return readiness && findReadinessObstacle(pod, image) === undefined;
+}
+
 function agentEnvironment(pod: Pod, options: AgentOptions, settings: InjectionSettings): V1EnvVar[] {
   const values = agentValues(pod, options, settings);
   return [
     ...Object.entries(fields).map(([name, fieldPath]) => ({ name, valueFrom: { fieldRef: { fieldPath } } })),
     ...Object.entries(values).map(([name, value]) => ({ name, value: literal(value) })),
+    ...(getsReadinessProbe(pod, options)
+      ? [{ name: agentVariables.readinessProbe.variable, value: "true" }]
+      : []),
   ];
 }
 
@@ -60,18 +69,9 @@ function agentEnvironment(pod: Pod, options: AgentOptions, settings: InjectionSe
  */
 const openshiftConstraint = "openshift.io/scc";
 
-/**
- * Containers of service meshes that redirect the probes of the containers that they find, and may be called before this
- * webhook. Their proxies refuse the kubelet's requests to all others: Istio's with strict mTLS (istio 53786), Consul's
- * with transparent proxy (consul-k8s, overwriteProbes in mesh_webhook.go), Kuma's with mTLS (kuma 15163,
- * CreateInboundPassthroughListener).
- */
-export const meshProxies: readonly string[] = ["istio-proxy", "consul-dataplane", "kuma-sidecar"];
-
 /** False beside a mesh's proxy, and on the node's network, where another program may have the agent's port. */
-function canBeProbed({ spec }: Pod): boolean {
-  const containers = [...spec.containers, ...(spec.initContainers ?? [])];
-  return !spec.hostNetwork && !containers.some(({ name }) => meshProxies.includes(name));
+function getsLivenessProbe(pod: Pod): boolean {
+  return !pod.spec.hostNetwork && !hasMeshProxy(pod);
 }
 
 /**
@@ -111,10 +111,20 @@ function livenessProbe(port: number): V1Probe {
   };
 }
 
+/** The path itself tolerates a slow ledger, so the probe reacts quickly: a budget counts the pod until it does. */
+function readinessProbe(port: number): V1Probe {
+  return {
+    httpGet: { path: names.coreHealthPath, port },
+    periodSeconds: 3,
+    timeoutSeconds: 5,
+    failureThreshold: 2,
+  };
+}
+
 /**
- * The container `peer-agent`. It has no readiness or startup probe: the agent must not decide whether the validator's
- * pod is ready or its other containers start. Liveness reacts slowly, because a restart of the agent makes the pod
- * unready for a moment.
+ * The container `peer-agent`. It has no startup probe, and a readiness probe only on request: the agent must not decide
+ * unasked whether the validator's pod is ready or its other containers start. Liveness reacts slowly, because a restart
+ * of the agent makes the pod unready for a moment.
  */
 export function agentContainer(
   pod: Pod,
@@ -131,7 +141,8 @@ export function agentContainer(
     env: agentEnvironment(pod, options, settings),
     ...ports(pod, options.healthPort),
     ...(resources ? { resources } : {}),
-    ...(canBeProbed(pod) ? { livenessProbe: livenessProbe(options.healthPort) } : {}),
+    ...(getsLivenessProbe(pod) ? { livenessProbe: livenessProbe(options.healthPort) } : {}),
+    ...(getsReadinessProbe(pod, options) ? { readinessProbe: readinessProbe(options.healthPort) } : {}),
     securityContext: agentSecurityContext(pod, settings.runAsUser),
     terminationMessagePolicy: "FallbackToLogsOnError",
     volumeMounts: [

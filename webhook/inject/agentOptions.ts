@@ -3,6 +3,7 @@ import type { Kind } from "../../lib/contract/settings/readSettings.ts";
 import { choice } from "../../lib/contract/settings/settingKinds.ts";
 import { corePortsOf, type PodWithPorts } from "./corePorts.ts";
 import { type InjectionSettings, injectionVariables } from "./injectionSettings.ts";
+import { isValidator } from "./Pod.ts";
 import { parseQuantity } from "./resources/Amounts.ts";
 import { describeSlip, saneAmounts, slipConsequence } from "./resources/saneAmounts.ts";
 
@@ -20,6 +21,8 @@ export interface AgentOptions extends Pick<
 > {
   /** Whether this agent may lead; by default `true` for a validator and `auto` for others. */
   readonly candidate: "true" | "false" | undefined;
+  /** Whether a readiness probe is wanted. The setting applies only to validators: a Horizon serves without its Core. */
+  readonly readiness: boolean;
   /** Only what annotations set; the rest follows from the settings and the pod's QoS class. */
   readonly resources: Partial<
     Pick<InjectionSettings["resources"], "cpuRequest" | "memoryRequest" | "memoryLimit">
@@ -45,6 +48,7 @@ const agentNames: readonly string[] = [
   names.reload,
   names.reloadPath,
   names.dropPeers,
+  names.readiness,
   names.logLevel,
   names.candidate,
   names.healthPort,
@@ -138,6 +142,7 @@ export function readAgentOptions(pod: PodWithPorts, settings: InjectionSettings)
     reloadPath: read(names.reloadPath, variables.reloadPath.kind) ?? settings.reloadPath,
     dropPeers: read(names.dropPeers, variables.dropPeers.kind) ?? settings.dropPeers,
     logLevel: read(names.logLevel, variables.logLevel.kind) ?? settings.logLevel,
+    readiness: read(names.readiness, variables.readiness.kind) ?? (settings.readiness && isValidator(pod)),
     candidate: read(names.candidate, candidateKind),
     resources: {
       ...(cpuRequest === undefined ? {} : { cpuRequest }),

@@ -4,9 +4,10 @@ import { readList, readRecord } from "../../lib/contract/readFields.ts";
 import { agentVariables } from "../../lib/contract/settings/agentVariables.ts";
 import { settingsByVariable } from "../../lib/contract/settings/readSettings.ts";
 import { agentValues } from "./agentContainer.ts";
-import { readAgentOptions } from "./agentOptions.ts";
+import { type AgentOptions, readAgentOptions } from "./agentOptions.ts";
 import type { InjectionSettings } from "./injectionSettings.ts";
 import type { PodContainer, PodMetadata } from "./Pod.ts";
+import { hasCoreProbe, hasMeshProxy, isEarlierImage } from "./readiness.ts";
 
 export interface AgentPod {
   readonly metadata?: PodMetadata | null | undefined;
@@ -29,7 +30,7 @@ export const unknown = "unknown";
 
 const { pod: _identity, ...agentSettings } = agentVariables;
 
-const { dropPeers, health, staticPeers, staticPeersFromChart } = agentSettings;
+const { dropPeers, health, readinessProbe, staticPeers, staticPeersFromChart } = agentSettings;
 
 const known = settingsByVariable(agentSettings);
 
@@ -100,6 +101,14 @@ export function missingDropPeers(pod: AgentPod, settings: InjectionSettings): "d
     : options.dropPeers;
 }
 
+/** Beside a mesh's proxy, a new pod gets the probe only if this webhook is called first. Then either way is current. */
+function changedReadiness(pod: AgentPod, { image, readiness }: AgentOptions): readonly ChangedSetting[] {
+  const has = hasCoreProbe(pod);
+  const wanted = readiness && !isEarlierImage(image);
+  if (has === wanted || (wanted && hasMeshProxy(pod))) return [];
+  return [{ variable: readinessProbe.variable, has: String(has), wanted: String(wanted) }];
+}
+
 /**
  * The settings of a pod's agent that only a restart would change. These don't count: a variable that the pod lacks,
  * because an older webhook did not write it yet; static peers, if the agent follows the chart's ConfigMap; resources
@@ -125,6 +134,7 @@ export function changedSettings(pod: AgentPod, settings: InjectionSettings): rea
       ? []
       : [{ variable, has, wanted }];
   });
+  changed.push(...changedReadiness(pod, options));
   const mode = pod.spec?.containers.includes(agent) ? "container" : "native";
   const { sidecarMode } = settings;
   if (sidecarMode === "auto" || sidecarMode === mode) return changed;

@@ -98,6 +98,12 @@ export const injectionVariables = {
   maxDialedPeers: forAgents(agentVariables.maxDialedPeers),
   // The agent's own default is `never`, so that a pod of an earlier release keeps its behavior under a new image.
   dropPeers: { ...forAgents(agentVariables.dropPeers), fallback: "auto" },
+  readiness: setting(
+    "AGENT_READINESS",
+    flag,
+    "a validator's pod is Ready only while its Core is healthy",
+    "false",
+  ),
   logLevel: forAgents(agentVariables.logLevel),
   sidecarMode: setting(
     "SIDECAR_MODE",

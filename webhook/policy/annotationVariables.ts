@@ -29,7 +29,13 @@ export const isSane = (value: string, { least, most }: SaneAmounts): string =>
 export const keepsLimit = (value: string, resource: keyof typeof mostReserved): string =>
   `(variables.quality != 'Guaranteed' || !quantity(${value}).isGreaterThan(quantity('${mostReserved[resource]}')))`;
 
-const words = list([annotations.reload, annotations.dropPeers, annotations.logLevel, annotations.candidate]);
+const words = list([
+  annotations.reload,
+  annotations.dropPeers,
+  annotations.readiness,
+  annotations.logLevel,
+  annotations.candidate,
+]);
 
 const amounts = list(amountAnnotations.map(([name]) => name));
 

@@ -1,11 +1,12 @@
-import { labels } from "../../lib/contract/names.ts";
-import { meshProxies } from "../inject/agentContainer.ts";
+import { annotations, labels } from "../../lib/contract/names.ts";
 import type { AgentOptions } from "../inject/agentOptions.ts";
 import { buildPatch } from "../inject/buildPatch.ts";
 import type { JsonPatchOperation } from "../inject/InjectionDecision.ts";
 import type { InjectionSettings } from "../inject/injectionSettings.ts";
 import type { Pod } from "../inject/Pod.ts";
+import { earlierImage, meshProxies } from "../inject/readiness.ts";
 import type { ContainerResources } from "../inject/resources/planResources.ts";
+import { annotated, isValidator } from "./annotationVariables.ts";
 import { cautionValidations, type PolicyValidation } from "./cautionValidations.ts";
 import { CelTemplate, type FieldConditions, type PolicyVariable, quote } from "./CelTemplate.ts";
 import { decisionVariables, warningExpression } from "./decisionVariables.ts";
@@ -43,6 +44,12 @@ const container = "Object.spec.containers";
 
 const onPodNetwork = "!object.spec.?hostNetwork.orValue(false)";
 
+const outsideMesh = `!variables.containers.exists(c, c.name in [${meshProxies.map(quote).join(", ")}])`;
+
+const getsReadinessProbe =
+  `variables.readiness == 'true' && (${annotated(annotations.readiness)}.hasValue() || ${isValidator}) && ` +
+  `${outsideMesh} && !variables.image.matches(${quote(earlierImage)})`;
+
 /** The conditions under which an agent gets these fields of the sample pod's agent. */
 const conditions: FieldConditions = {
   [`${container}.restartPolicy`]: "variables.isNative",
@@ -54,7 +61,9 @@ const conditions: FieldConditions = {
   // OpenShift chooses one later, and some of its constraints refuse any other. Its namespaces have this annotation.
   [`${container}.securityContext.seccompProfile`]:
     "!('openshift.io/sa.scc.uid-range' in namespaceObject.metadata.?annotations.orValue({}))",
-  [`${container}.livenessProbe`]: `${onPodNetwork} && !variables.containers.exists(c, c.name in [${meshProxies.map(quote).join(", ")}])`,
+  [`${container}.livenessProbe`]: `${onPodNetwork} && ${outsideMesh}`,
+  [`${container}.readinessProbe`]: getsReadinessProbe,
+  [`${container}.env[READINESS_PROBE]`]: getsReadinessProbe,
 };
 
 /** The webhook's own patch of the sample pod, with placeholders for the settings. */

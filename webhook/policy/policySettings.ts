@@ -61,6 +61,7 @@ export const policySettings: Readonly<Record<Name, PolicySetting>> = {
     annotation: annotations.dropPeers,
     valid: oneOf("never", "dead", "auto"),
   },
+  readiness: { key: "AGENT_READINESS", annotation: annotations.readiness, valid: oneOf("true", "false") },
   logLevel: {
     key: "AGENT_LOG_LEVEL",
     annotation: annotations.logLevel,

@@ -85,6 +85,7 @@ agent:
   reloadPath: /http-command?admin=true&command=config-reload
   maxDialedPeers: 8
   dropPeers: auto
+  readiness: false
   logLevel: info
 fencing:
   enabled: true

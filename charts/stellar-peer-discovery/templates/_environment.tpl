@@ -47,6 +47,7 @@
   (list "AGENT_RELOAD_PATH" $agent.reloadPath)
   (list "AGENT_MAX_DIALED_PEERS" (int64 $agent.maxDialedPeers))
   (list "AGENT_DROP_PEERS" $agent.dropPeers)
+  (list "AGENT_READINESS" $agent.readiness)
   (list "AGENT_LOG_LEVEL" $agent.logLevel)
   (list "SIDECAR_MODE" .Values.webhook.sidecarMode)
   (list "REJECT_INVALID" .Values.webhook.rejectInvalid)

@@ -143,6 +143,12 @@ export const agentVariables = {
     "where the agent serves health, status and metrics",
     "[::]:11627",
   ),
+  readinessProbe: setting(
+    "READINESS_PROBE",
+    flag,
+    "marks an agent that has a readiness probe on /core/healthz; it does not add one",
+    "false",
+  ),
   logLevel: setting(
     "LOG_LEVEL",
     choice("fatal", "error", "warn", "info", "debug", "trace", "silent"),

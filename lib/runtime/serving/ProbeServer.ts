@@ -18,6 +18,8 @@ export interface ProbeServerOptions {
   readonly liveness: () => readonly string[];
   /** Why the process is not ready, one sentence for each reason; empty if it is ready. */
   readonly readiness: () => readonly string[];
+  /** Why the metrics are out of date; `/metrics` then answers 503, as if the process were down. */
+  readonly failure?: () => string | undefined;
   /** Answers a request that matches no route. By default, the answer is a 404 in plain text. */
   readonly notFound?: (request: FastifyRequest, reply: FastifyReply) => FastifyReply;
 }
@@ -36,7 +38,8 @@ const connectionTimeout = 30_000;
 /** Milliseconds between two checks for expired connections. */
 const connectionsCheckingInterval = 1_000;
 
-function answerProbe(problems: readonly string[], reply: FastifyReply): FastifyReply {
+/** Answers 200, or 503 with a line for each problem. */
+export function answerProbe(problems: readonly string[], reply: FastifyReply): FastifyReply {
   reply.type("text/plain; charset=utf-8");
   if (problems.length === 0) return reply.send("ok\n");
   return reply.code(503).send(`${problems.join("\n")}\n`);
@@ -56,7 +59,7 @@ export class ProbeServer {
   readonly #app: FastifyInstance;
 
   constructor(options: ProbeServerOptions) {
-    const { clock, liveness, log, notFound = plainNotFound, readiness, registry } = options;
+    const { clock, failure, liveness, log, notFound = plainNotFound, readiness, registry } = options;
     this.#options = options;
     this.#app = fastify({
       ...withoutSchemas,
@@ -78,9 +81,11 @@ export class ProbeServer {
     const metrics = new SharedRender(clock, () => registry.metrics());
     this.get("/healthz", (_request, reply) => answerProbe(liveness(), reply));
     this.get("/readyz", (_request, reply) => answerProbe(readiness(), reply));
-    this.get("/metrics", async (_request, reply) =>
-      reply.type(registry.contentType).send(await metrics.get()),
-    );
+    this.get("/metrics", async (_request, reply) => {
+      const problem = failure?.();
+      if (problem !== undefined) return answerProbe([problem], reply);
+      return reply.type(registry.contentType).send(await metrics.get());
+    });
   }
 
   /** Adds a route. Call it before `listen`. */

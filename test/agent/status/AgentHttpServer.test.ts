@@ -10,7 +10,7 @@ import { Heartbeat } from "../../../lib/runtime/Heartbeat.ts";
 import { RecordedLog } from "../../lab/RecordedLog.ts";
 import { VirtualClock } from "../../lab/VirtualClock.ts";
 
-const paths = ["/healthz", "/readyz", "/metrics", "/status"];
+const paths = ["/healthz", "/readyz", "/metrics", "/status", "/core/healthz"];
 
 describe("the agent's HTTP server", () => {
   let clock: VirtualClock;
@@ -18,17 +18,22 @@ describe("the agent's HTTP server", () => {
   let heartbeats: readonly Heartbeat[];
   let started: boolean;
   let status: () => unknown;
+  let failure: string | undefined;
+  let coreProblem: string | undefined;
   let server: AgentHttpServer;
   let url: string;
 
-  function make(port = 0, host = "127.0.0.1"): AgentHttpServer {
+  function make(port = 0, host = "127.0.0.1", keepsRunning = false): AgentHttpServer {
     return new AgentHttpServer({
       host,
       port,
       clock,
       log,
       registry: new AgentMetrics({ version: "1.2.3" }).registry,
-      heartbeats,
+      heartbeats: () => heartbeats,
+      keepsRunning,
+      failure: () => failure,
+      checkCore: () => Promise.resolve(coreProblem),
       started: () => started,
       status: () => status(),
     });
@@ -43,6 +48,8 @@ describe("the agent's HTTP server", () => {
     log = new RecordedLog();
     heartbeats = [new Heartbeat("discovery", clock, 30_000), new Heartbeat("apply", clock, 10_000)];
     started = true;
+    failure = undefined;
+    coreProblem = undefined;
     status = () => ({ version: "1.2.3", leadership: { role: "following" } });
     server = make();
     url = `http://127.0.0.1:${await server.listen()}`;
@@ -86,6 +93,20 @@ describe("the agent's HTTP server", () => {
     started = true;
     await clock.advance(1_000_000);
     assert.equal((await get("/readyz")).status, 200);
+  });
+
+  it("answers for Core on one path, and on no other", async () => {
+    assert.equal(await (await get("/core/healthz")).text(), "ok\n");
+    coreProblem = "Core is booting";
+    const answer = await get("/core/healthz");
+    assert.deepEqual([answer.status, await answer.text()], [503, "Core is booting\n"]);
+    for (const path of ["/healthz", "/readyz"]) assert.equal((await get(path)).status, 200);
+  });
+
+  it("shows no outdated status or metrics while the agent has failed, and still answers for Core", async () => {
+    failure = "a loop has failed";
+    const codes = await Promise.all(paths.map(async (path) => (await get(path)).status));
+    assert.deepEqual(codes, [200, 200, 503, 503, 200]);
   });
 
   it("shows metrics in Prometheus's text format", async () => {
@@ -192,7 +213,9 @@ describe("the agent's HTTP server", () => {
     }
   });
 
-  it("rejects if its address does not exist", async () => {
+  it("rejects if its address does not exist, except in a pod", async () => {
+    assert.equal(await make(0, "192.0.2.1", true).listen(), undefined);
+    assert.match(log.about("http.unavailable")[0]?.message ?? "", /EADDRNOTAVAIL/);
     await assert.rejects(make(0, "192.0.2.1").listen(), { code: "EADDRNOTAVAIL" });
   });
 });

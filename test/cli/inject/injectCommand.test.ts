@@ -31,6 +31,7 @@ describe("inject", () => {
       validator,
       "--image=agent:9",
       "--set=AGENT_RELOAD=off",
+      "--set=AGENT_READINESS=true",
       "--set=AGENT_STATIC_PEERS=192.0.2.1:11625",
     ]);
     assert.equal(code, 0, remarks);
@@ -39,6 +40,7 @@ describe("inject", () => {
     const value = (name: string) => agent?.env?.find((one) => one.name === name)?.value;
     assert.equal(value("RELOAD"), "off");
     assert.equal(value("DROP_PEERS"), "auto");
+    assert.partialDeepStrictEqual(agent, { readinessProbe: { httpGet: { path: "/core/healthz" } } });
     assert.equal(value("STATIC_PEERS"), "192.0.2.1:11625");
     assert.equal(
       value("STATIC_PEERS_FROM_CHART"),

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
+import type { AgentAnswer } from "../../../cli/status/observeAgents.ts";
 import type { Peer } from "../../../lib/contract/Peer.ts";
 import { agentAnswer, podObject, statusObservation } from "../../lab/fixtures/statusObservation.ts";
 import { fleetObservation, withAbsentNodes } from "./fleetObservation.ts";
@@ -58,7 +59,7 @@ describe("a fleet for the page", () => {
 
   test("leaves unknown what nobody may ask, and shows agents that are not listed", () => {
     const forbidden = { state: "forbidden", detail: "may not get pods/proxy" } as const;
-    const agents = new Map([
+    const agents = new Map<string, AgentAnswer>([
       ["validators/alpha-0", forbidden],
       ["validators/new-0", agentAnswer("alpha")],
     ]);

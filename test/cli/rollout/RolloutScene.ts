@@ -26,6 +26,7 @@ interface SceneOptions {
   readonly replicas?: number;
   /** The node of each first pod. */
   readonly schedule?: (pod: string) => string;
+  readonly annotations?: Readonly<Record<string, string>>;
   /** Of the pods, in place of the label of a validator. */
   readonly labels?: Readonly<Record<string, string>>;
 }

@@ -39,6 +39,7 @@ describe("an upgrade in place", () => {
   for (const [tag, reason] of [
     ["absent", /the new image can't be pulled \(ErrImagePull: not found\)/],
     ["crashes", /the new agent exits with code 2/],
+    ["misconfigured", /^stellar\/a-0: the new agent has stopped: RELOAD is invalid/],
     ["blind", /timed out after 300 s: the new agent reports Core as unreachable; the old one as healthy/],
   ] as const)
     test(`puts the old image back and stops if the new one is ${tag}`, async () => {

@@ -65,7 +65,7 @@ function failure(status: number, message: string): ApiError {
 /**
  * An in-memory cluster with a release of the chart, and stand-ins for the webhook, the StatefulSet controller and the
  * kubelet. The tag of an agent's image sets its fate: `absent` can't be pulled, `crashes` exits, and `blind` runs but
- * does not reach Core. A Core with the tag `crashes` exits, too.
+ * does not reach Core. `misconfigured` reports that it has stopped, and `former` is release 0.3.1. A Core with the tag `crashes` exits, too.
  */
 export class RolloutCluster extends MemoryApi implements RolloutApi {
   /** What happened to pods, such as `evict a-0`. */
@@ -79,8 +79,8 @@ export class RolloutCluster extends MemoryApi implements RolloutApi {
   policy: PodPolicy = (pod) => pod;
   /** The node of a new pod. */
   schedule: (pod: string) => string = () => "node";
-  /** Milliseconds until a removed pod is gone, a new one is created, its Core listens, and its probe then passes. */
-  readonly delays = { stop: 0, create: startAfter, listen: 0, ready: 0 };
+  /** Milliseconds until a removed pod is gone, a new one is created, its Core listens, its probe then passes, and a new agent's does. */
+  readonly delays = { stop: 0, create: startAfter, listen: 0, ready: 0, agentReady: 0 };
   /** The ways to a pod that a firewall or a gateway blocks. */
   readonly blocked = new Set<"proxy" | "port-forward">();
   /** Pods whose readiness probe does not pass yet. */
@@ -251,10 +251,12 @@ export class RolloutCluster extends MemoryApi implements RolloutApi {
     if (!this.find(podReference(name))) throw failure(404, "the pod is gone");
     const { image = "", state } = statusOf(this.pod(name), names.container) ?? {};
     if (!state?.running) throw failure(503, "connection refused");
+    if (image.endsWith(":misconfigured"))
+      throw new ApiError({ status: 503, reason: names.agentFailedReason, message: "RELOAD is invalid" });
     const core = image.endsWith(":blind")
       ? { verdict: "waiting", reason: "unreachable" }
       : { verdict: "healthy" };
-    return { version: image.split(":")[1], apply: { core } };
+    return { version: image.endsWith(":former") ? "0.3.1" : image.split(":")[1], apply: { core } };
   }
 
   async may({ verb, resource, subresource }: Parameters<RolloutApi["may"]>[0]): Promise<boolean> {
@@ -387,6 +389,12 @@ export class RolloutCluster extends MemoryApi implements RolloutApi {
         lastState: { terminated: { exitCode: 2 } },
       },
     };
+    if (this.delays.agentReady > 0) {
+      this.#unready.add(name);
+      await this.#whileAlive(this.pod(name), this.delays.agentReady, async () => {
+        if (this.#unready.delete(name)) await this.#report(name, names.container, {});
+      });
+    }
     await this.#report(
       name,
       names.container,

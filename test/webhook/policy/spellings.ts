@@ -29,6 +29,7 @@ const rows: [name: string, typed: string, result: string, warning?: string][] = 
   ["drop-peers", " Dead ", "DROP_PEERS=dead"],
   ["drop-peers", "NEVER", "DROP_PEERS=never"],
   ["drop-peers", "false", "no agent", "must be never, dead or auto"],
+  ["readiness", "yes", "no agent", "must be true or false"],
   ["candidate", "True", "CANDIDATE=true"],
   ["candidate", " FALSE", "CANDIDATE=false"],
   ["candidate", "yes", "no agent", "must be true or false"],

@@ -11,6 +11,7 @@ import { cautionCases } from "../inject/cautionCases.ts";
 import { injectionContext } from "../../lab/fixtures/injectionContext.ts";
 import { patchPod } from "../inject/patchPod.ts";
 import { portCases } from "../inject/portCases.ts";
+import { readinessCases } from "../inject/readinessCases.ts";
 import { comparablePod } from "./comparablePod.ts";
 import { type CreatedPod, PolicyNamespaces } from "./PolicyNamespaces.ts";
 import { podWith, spellings } from "./spellings.ts";
@@ -88,6 +89,15 @@ describe("what people type, on the real API server", { skip: control.skip }, () 
       const { facts } = (await create({ ...pod, metadata: { ...pod.metadata, name: "ports" } })).policy;
       const ports = facts.filter((fact) => fact.startsWith("CORE_"));
       assert.deepEqual(ports, [`CORE_URL=http://127.0.0.1:${http}`, `CORE_PEER_PORT=${peer}`]);
+    });
+
+  for (const readiness of [false, true])
+    it(`the same pods get the readiness probe if the setting is ${readiness}`, async () => {
+      const context = injectionContext({ settings: { readiness, image: "agent:0.4.0" } });
+      const namespace = await namespaces.create(`readiness-${readiness}`, context.settings);
+      for (const [index, { pod, setting }] of readinessCases.entries())
+        if (setting === readiness)
+          await create({ ...pod, metadata: { ...pod.metadata, name: `ready-${index}` } }, namespace, context);
     });
 
   it("the standard ports that the operator declares don't override the installation's", async () => {

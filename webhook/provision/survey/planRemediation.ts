@@ -1,5 +1,6 @@
 import type { ClusterPod } from "../../../lib/kube/KubeObject.ts";
 import { hasCompleted } from "../../inject/Pod.ts";
+import { hasCoreProbe } from "../../inject/readiness.ts";
 import { type Eviction, evictedAnnotation, controllerOf, replacementsOf } from "./Eviction.ts";
 import { isReady, isTerminating, hasReadinessProbe, mayShareNetwork, mayVote } from "./podHealth.ts";
 import type { PodObservation, PodSurvey } from "./surveyPods.ts";
@@ -31,11 +32,15 @@ function failureOf(evicted: Eviction, bare: readonly ClusterPod[]): string {
 
 /**
  * Why the candidate must not be evicted now: a pod that may be on its network has no readiness probe, or another such
- * pod is not ready.
+ * pod is not ready. Where all others have the agent's probe, the candidate needs none: it can get that only by a restart.
  */
 function findBlocker(candidate: ClusterPod, pods: readonly ClusterPod[]): string | undefined {
-  for (const pod of pods) {
-    if (!mayShareNetwork(candidate, pod) || (hasCompleted(pod) && !isTerminating(pod))) continue;
+  const network = pods.filter(
+    (pod) => mayShareNetwork(candidate, pod) && (!hasCompleted(pod) || isTerminating(pod)),
+  );
+  const others = network.filter(({ metadata }) => metadata.uid !== candidate.metadata.uid);
+  const checked = others.length > 0 && others.every(hasCoreProbe) ? others : network;
+  for (const pod of checked) {
     if (!hasReadinessProbe(pod))
       return `${nameOf(pod)} has no readiness probe, so its Core may not be synced: add one, or run kubectl stellar-peers rollout --restart`;
     const isUp = isReady(pod) && !isTerminating(pod);

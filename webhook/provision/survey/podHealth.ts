@@ -1,8 +1,8 @@
 import { labels, names } from "../../../lib/contract/names.ts";
 import { publicNetwork } from "../../../lib/contract/networks.ts";
 import type { ClusterPod } from "../../../lib/kube/KubeObject.ts";
-import { meshProxies } from "../../inject/agentContainer.ts";
 import { isValidator, wantsAgent } from "../../inject/Pod.ts";
+import { hasCoreProbe, meshProxies } from "../../inject/readiness.ts";
 
 export function isReady({ status }: ClusterPod): boolean {
   return status?.conditions?.some(({ type, status: state }) => type === "Ready" && state === "True") ?? false;
@@ -19,9 +19,12 @@ export const companions: ReadonlySet<string> = new Set([names.container, ...mesh
  * Without a readiness probe, a container is ready as soon as it runs (Kubernetes, "Pod Lifecycle"), but Core may catch
  * up for hours.
  */
-export function hasReadinessProbe({ spec }: ClusterPod): boolean {
-  const containers = spec?.containers ?? [];
-  return containers.some(({ name, readinessProbe }) => readinessProbe && !companions.has(name));
+export function hasReadinessProbe(pod: ClusterPod): boolean {
+  const containers = pod.spec?.containers ?? [];
+  return (
+    hasCoreProbe(pod) ||
+    containers.some(({ name, readinessProbe }) => readinessProbe && !companions.has(name))
+  );
 }
 
 /**

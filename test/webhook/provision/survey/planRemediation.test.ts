@@ -36,6 +36,19 @@ describe("remediation", () => {
     assert.equal(result.action === "evict" && result.pod.metadata.name, "v0");
   });
 
+  it("trusts the agent's readiness probe, which a pod without an agent can't have", () => {
+    const agent = { name: "peer-agent", env: [{ name: "READINESS_PROBE", value: "true" }] };
+    const probed = (name: string, ready = true): ClusterPod => ({
+      ...makePod(name, { agent: "1", ready }),
+      spec: { containers: [{ name: "core" }, agent] },
+    });
+    const bare = (name: string): ClusterPod => makePod(name, { probed: false });
+    assert.equal(reasonOf(plan([bare("v0")], [probed("v1"), probed("v2")])), "evict");
+    assert.equal(reasonOf(plan([bare("v0")], [probed("v1"), probed("v2", false)])), "a/v2 is not ready");
+    assert.match(reasonOf(plan([bare("v0"), bare("v1")], [probed("v2")])), /has no readiness probe/);
+    assert.match(reasonOf(plan([bare("v0")])), /has no readiness probe/);
+  });
+
   it("does nothing where no pod is without an agent, or nobody would make it again", () => {
     assert.equal(plan([]).action, "nothing");
     assert.equal(plan([makePod("v0", { orphan: true })]).action, "nothing");
