@@ -751,7 +751,7 @@ data:
           "id": 12,
           "type": "timeseries",
           "title": "Age of each agent's API data",
-          "description": "Time since each agent last confirmed its data with the API server. Up to 30 s is normal. After 60 s, the agent uses the mounted list if that is newer.",
+          "description": "Time since each agent last confirmed its data with the API server. Up to 30 s is normal. After 70 s, the agent uses the mounted list if that is newer.",
           "datasource": {
             "type": "prometheus",
             "uid": "${datasource}"
@@ -1660,6 +1660,8 @@ spec:
               value: "8"
             - name: AGENT_DROP_PEERS
               value: "auto"
+            - name: AGENT_READINESS
+              value: "false"
             - name: AGENT_LOG_LEVEL
               value: "info"
             - name: SIDECAR_MODE

@@ -106,6 +106,7 @@ data:
   AGENT_RELOAD_PATH: "/http-command?admin=true&command=config-reload"
   AGENT_MAX_DIALED_PEERS: "8"
   AGENT_DROP_PEERS: "auto"
+  AGENT_READINESS: "false"
   AGENT_LOG_LEVEL: "info"
   SIDECAR_MODE: "auto"
   PEERS_NAMESPACE: "stellar-system"
@@ -621,6 +622,8 @@ spec:
               value: "8"
             - name: AGENT_DROP_PEERS
               value: "auto"
+            - name: AGENT_READINESS
+              value: "false"
             - name: AGENT_LOG_LEVEL
               value: "info"
             - name: SIDECAR_MODE
@@ -749,7 +752,8 @@ spec:
     - name: spelled
       expression: "variables.annotations.transformMap(name, typed, name.startsWith('peer-discovery.stellar.org/'),
         [typed.trim()].map(value, name in ['peer-discovery.stellar.org/reload', 'peer-discovery.stellar.org/drop-peers',
-        'peer-discovery.stellar.org/log-level', 'peer-discovery.stellar.org/candidate'] ? value.lowerAscii() : name in
+        'peer-discovery.stellar.org/readiness', 'peer-discovery.stellar.org/log-level',
+        'peer-discovery.stellar.org/candidate'] ? value.lowerAscii() : name in
         ['peer-discovery.stellar.org/agent-cpu-request', 'peer-discovery.stellar.org/agent-memory-request',
         'peer-discovery.stellar.org/agent-memory-limit'] && value.matches('[KMGTPEkmgtpe][Ii]$') ? value.substring(0,
         size(value) - 1).upperAscii() + 'i' : value)[0])"
@@ -809,6 +813,8 @@ spec:
       expression: params.?data[?'AGENT_MAX_DIALED_PEERS'].orValue('8')
     - name: dropPeers
       expression: variables.given[?'peer-discovery.stellar.org/drop-peers'].orValue(params.?data[?'AGENT_DROP_PEERS'].orValue('auto'))
+    - name: readiness
+      expression: variables.given[?'peer-discovery.stellar.org/readiness'].orValue(params.?data[?'AGENT_READINESS'].orValue('false'))
     - name: logLevel
       expression: variables.given[?'peer-discovery.stellar.org/log-level'].orValue(params.?data[?'AGENT_LOG_LEVEL'].orValue('info'))
     - name: sidecarMode
@@ -876,6 +882,7 @@ spec:
         'peer-discovery.stellar.org/reload' ? value in ['auto', 'http', 'connect', 'off'] : name ==
         'peer-discovery.stellar.org/reload-path' ? value.matches(r\"^/[A-Za-z0-9\\-._~!&'()*+,;=:@%/?]*$\") && size(value)
         <= 1024 : name == 'peer-discovery.stellar.org/drop-peers' ? value in ['never', 'dead', 'auto'] : name ==
+        'peer-discovery.stellar.org/readiness' ? value in ['true', 'false'] : name ==
         'peer-discovery.stellar.org/log-level' ? value in ['trace', 'debug', 'info', 'warn', 'error', 'fatal', 'silent'] :
         name == 'peer-discovery.stellar.org/candidate' ? value in ['true', 'false'] : name in
         ['peer-discovery.stellar.org/injected-version', 'peer-discovery.stellar.org/advertise-address']))).map(name, name
@@ -888,11 +895,11 @@ spec:
         'peer-discovery.stellar.org/health-port': ' must be a port from 1024 to 65535',
         'peer-discovery.stellar.org/reload': ' must be auto, http, connect or off',
         'peer-discovery.stellar.org/reload-path': ' must be a path that starts with / and may have a query',
-        'peer-discovery.stellar.org/drop-peers': ' must be never, dead or auto', 'peer-discovery.stellar.org/log-level': '
-        must be fatal, error, warn, info, debug, trace or silent', 'peer-discovery.stellar.org/candidate': ' must be true
-        or false'}[?name].orValue(' is unknown; after peer-discovery.stellar.org/ there can be agent-image,
-        agent-cpu-request, agent-memory-request, agent-memory-limit, core-http-port, core-peer-port, health-port, reload,
-        reload-path, drop-peers, log-level, candidate')) +
+        'peer-discovery.stellar.org/drop-peers': ' must be never, dead or auto', 'peer-discovery.stellar.org/readiness': '
+        must be true or false', 'peer-discovery.stellar.org/log-level': ' must be fatal, error, warn, info, debug, trace
+        or silent', 'peer-discovery.stellar.org/candidate': ' must be true or false'}[?name].orValue(' is unknown; after
+        peer-discovery.stellar.org/ there can be agent-image, agent-cpu-request, agent-memory-request, agent-memory-limit,
+        core-http-port, core-peer-port, health-port, reload, reload-path, drop-peers, readiness, log-level, candidate')) +
         (variables.given[?'peer-discovery.stellar.org/core-http-port'].hasValue() && variables.coreHttpPort in
         [variables.corePeerPort, variables.healthPort] ? ['peer-discovery.stellar.org/core-http-port must differ from the
         other ports of Core and the agent'] : []) +
@@ -1103,18 +1110,30 @@ spec:
           variables.reloadPath}, Object.spec.containers.env{name: 'MAX_DIALED_PEERS', value: variables.maxDialedPeers},
           Object.spec.containers.env{name: 'DROP_PEERS', value: variables.dropPeers}, Object.spec.containers.env{name:
           'HEALTH_ADDRESS', value: '[::]:' + variables.healthPort}, Object.spec.containers.env{name: 'LOG_LEVEL', value:
-          variables.logLevel}], ?ports: !object.spec.?hostNetwork.orValue(false) ?
-          optional.of([Object.spec.containers.ports{name: 'agent-http', containerPort: int(variables.healthPort),
-          protocol: 'TCP'}]) : optional.none(), ?resources: size(variables.agentRequests) + size(variables.agentLimits) >
-          0 ? optional.of(Object.spec.containers.resources{requests: variables.agentRequests, limits:
-          variables.agentLimits}) : optional.none(), ?livenessProbe: !object.spec.?hostNetwork.orValue(false) &&
-          !variables.containers.exists(c, c.name in ['istio-proxy', 'consul-dataplane', 'kuma-sidecar']) ?
+          variables.logLevel}, ?variables.readiness == 'true' &&
+          (variables.given[?'peer-discovery.stellar.org/readiness'].hasValue() ||
+          variables.labels[?'stellar.org/node-type'].orValue('').lowerAscii() == 'validator') &&
+          !variables.containers.exists(c, c.name in ['istio-proxy', 'consul-dataplane', 'kuma-sidecar']) &&
+          !variables.image.matches(':v?0[.][0-3][.][0-9]+[-._a-zA-Z0-9]*(@|$)') ?
+          optional.of(Object.spec.containers.env{name: 'READINESS_PROBE', value: 'true'}) : optional.none()], ?ports:
+          !object.spec.?hostNetwork.orValue(false) ? optional.of([Object.spec.containers.ports{name: 'agent-http',
+          containerPort: int(variables.healthPort), protocol: 'TCP'}]) : optional.none(), ?resources:
+          size(variables.agentRequests) + size(variables.agentLimits) > 0 ?
+          optional.of(Object.spec.containers.resources{requests: variables.agentRequests, limits: variables.agentLimits})
+          : optional.none(), ?livenessProbe: !object.spec.?hostNetwork.orValue(false) && !variables.containers.exists(c,
+          c.name in ['istio-proxy', 'consul-dataplane', 'kuma-sidecar']) ?
           optional.of(Object.spec.containers.livenessProbe{httpGet: Object.spec.containers.livenessProbe.httpGet{path:
           '/healthz', port: int(variables.healthPort)}, initialDelaySeconds: 15, periodSeconds: 10, timeoutSeconds: 5,
-          failureThreshold: 6}) : optional.none(), securityContext:
-          Object.spec.containers.securityContext{allowPrivilegeEscalation: false, capabilities:
-          Object.spec.containers.securityContext.capabilities{drop: ['ALL']}, readOnlyRootFilesystem: true, runAsNonRoot:
-          true, ?runAsUser: object.spec.?securityContext.?runAsUser.orValue(-1) == 0 ?
+          failureThreshold: 6}) : optional.none(), ?readinessProbe: variables.readiness == 'true' &&
+          (variables.given[?'peer-discovery.stellar.org/readiness'].hasValue() ||
+          variables.labels[?'stellar.org/node-type'].orValue('').lowerAscii() == 'validator') &&
+          !variables.containers.exists(c, c.name in ['istio-proxy', 'consul-dataplane', 'kuma-sidecar']) &&
+          !variables.image.matches(':v?0[.][0-3][.][0-9]+[-._a-zA-Z0-9]*(@|$)') ?
+          optional.of(Object.spec.containers.readinessProbe{httpGet: Object.spec.containers.readinessProbe.httpGet{path:
+          '/core/healthz', port: int(variables.healthPort)}, periodSeconds: 3, timeoutSeconds: 5, failureThreshold: 2}) :
+          optional.none(), securityContext: Object.spec.containers.securityContext{allowPrivilegeEscalation: false,
+          capabilities: Object.spec.containers.securityContext.capabilities{drop: ['ALL']}, readOnlyRootFilesystem: true,
+          runAsNonRoot: true, ?runAsUser: object.spec.?securityContext.?runAsUser.orValue(-1) == 0 ?
           optional.of(int(variables.runAsUser)) : optional.none(), ?seccompProfile: !('openshift.io/sa.scc.uid-range' in
           namespaceObject.metadata.?annotations.orValue({})) ?
           optional.of(Object.spec.containers.securityContext.seccompProfile{type: 'RuntimeDefault'}) : optional.none()},
@@ -1612,7 +1631,8 @@ spec:
     - name: spelled
       expression: "variables.annotations.transformMap(name, typed, name.startsWith('peer-discovery.stellar.org/'),
         [typed.trim()].map(value, name in ['peer-discovery.stellar.org/reload', 'peer-discovery.stellar.org/drop-peers',
-        'peer-discovery.stellar.org/log-level', 'peer-discovery.stellar.org/candidate'] ? value.lowerAscii() : name in
+        'peer-discovery.stellar.org/readiness', 'peer-discovery.stellar.org/log-level',
+        'peer-discovery.stellar.org/candidate'] ? value.lowerAscii() : name in
         ['peer-discovery.stellar.org/agent-cpu-request', 'peer-discovery.stellar.org/agent-memory-request',
         'peer-discovery.stellar.org/agent-memory-limit'] && value.matches('[KMGTPEkmgtpe][Ii]$') ? value.substring(0,
         size(value) - 1).upperAscii() + 'i' : value)[0])"
@@ -1672,6 +1692,8 @@ spec:
       expression: params.?data[?'AGENT_MAX_DIALED_PEERS'].orValue('8')
     - name: dropPeers
       expression: variables.given[?'peer-discovery.stellar.org/drop-peers'].orValue(params.?data[?'AGENT_DROP_PEERS'].orValue('auto'))
+    - name: readiness
+      expression: variables.given[?'peer-discovery.stellar.org/readiness'].orValue(params.?data[?'AGENT_READINESS'].orValue('false'))
     - name: logLevel
       expression: variables.given[?'peer-discovery.stellar.org/log-level'].orValue(params.?data[?'AGENT_LOG_LEVEL'].orValue('info'))
     - name: sidecarMode
@@ -1739,6 +1761,7 @@ spec:
         'peer-discovery.stellar.org/reload' ? value in ['auto', 'http', 'connect', 'off'] : name ==
         'peer-discovery.stellar.org/reload-path' ? value.matches(r\"^/[A-Za-z0-9\\-._~!&'()*+,;=:@%/?]*$\") && size(value)
         <= 1024 : name == 'peer-discovery.stellar.org/drop-peers' ? value in ['never', 'dead', 'auto'] : name ==
+        'peer-discovery.stellar.org/readiness' ? value in ['true', 'false'] : name ==
         'peer-discovery.stellar.org/log-level' ? value in ['trace', 'debug', 'info', 'warn', 'error', 'fatal', 'silent'] :
         name == 'peer-discovery.stellar.org/candidate' ? value in ['true', 'false'] : name in
         ['peer-discovery.stellar.org/injected-version', 'peer-discovery.stellar.org/advertise-address']))).map(name, name
@@ -1751,11 +1774,11 @@ spec:
         'peer-discovery.stellar.org/health-port': ' must be a port from 1024 to 65535',
         'peer-discovery.stellar.org/reload': ' must be auto, http, connect or off',
         'peer-discovery.stellar.org/reload-path': ' must be a path that starts with / and may have a query',
-        'peer-discovery.stellar.org/drop-peers': ' must be never, dead or auto', 'peer-discovery.stellar.org/log-level': '
-        must be fatal, error, warn, info, debug, trace or silent', 'peer-discovery.stellar.org/candidate': ' must be true
-        or false'}[?name].orValue(' is unknown; after peer-discovery.stellar.org/ there can be agent-image,
-        agent-cpu-request, agent-memory-request, agent-memory-limit, core-http-port, core-peer-port, health-port, reload,
-        reload-path, drop-peers, log-level, candidate')) +
+        'peer-discovery.stellar.org/drop-peers': ' must be never, dead or auto', 'peer-discovery.stellar.org/readiness': '
+        must be true or false', 'peer-discovery.stellar.org/log-level': ' must be fatal, error, warn, info, debug, trace
+        or silent', 'peer-discovery.stellar.org/candidate': ' must be true or false'}[?name].orValue(' is unknown; after
+        peer-discovery.stellar.org/ there can be agent-image, agent-cpu-request, agent-memory-request, agent-memory-limit,
+        core-http-port, core-peer-port, health-port, reload, reload-path, drop-peers, readiness, log-level, candidate')) +
         (variables.given[?'peer-discovery.stellar.org/core-http-port'].hasValue() && variables.coreHttpPort in
         [variables.corePeerPort, variables.healthPort] ? ['peer-discovery.stellar.org/core-http-port must differ from the
         other ports of Core and the agent'] : []) +

@@ -609,6 +609,8 @@ spec:
               value: "8"
             - name: AGENT_DROP_PEERS
               value: "auto"
+            - name: AGENT_READINESS
+              value: "false"
             - name: AGENT_LOG_LEVEL
               value: "info"
             - name: SIDECAR_MODE
