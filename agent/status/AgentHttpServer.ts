@@ -28,7 +28,7 @@ export interface AgentHttpServerOptions {
   readonly keepsRunning: boolean;
 }
 
-const paths = ["/healthz", "/readyz", "/metrics", "/status", names.coreHealthPath];
+const paths = ["/healthz", "/readyz", "/metrics", "/status", "/core/healthz"];
 
 /** Answers a request that matches no route: 405 for a write to a known path, otherwise 404. */
 function notFound({ url }: FastifyRequest, reply: FastifyReply): FastifyReply {
@@ -73,7 +73,7 @@ export class AgentHttpServer {
       if (problem !== undefined) return reply.code(503).send(failedStatus(problem));
       return reply.type("application/json; charset=utf-8").send(await json.get());
     });
-    this.#server.get(names.coreHealthPath, async (_request, reply) => {
+    this.#server.get("/core/healthz", async (_request, reply) => {
       const problem = await checkCore();
       return answerProbe(problem === undefined ? [] : [problem], reply);
     });
