@@ -35,7 +35,7 @@ export async function readAlerts(): Promise<readonly string[]> {
 async function readEndpoints(...files: readonly string[]): Promise<readonly CatalogEntry[]> {
   const texts = await Promise.all(files.map(async (file) => readFile(file, "utf8")));
   return texts
-    .flatMap((text) => [...text.matchAll(/\.(?:get|post)\("(\/[a-z]+)"/g)])
+    .flatMap((text) => [...text.matchAll(/\.(?:get|post)\("(\/[a-z/]+)"/g)])
     .map(([, name = ""]) => ({ name }));
 }
 
