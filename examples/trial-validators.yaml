@@ -3,7 +3,7 @@
 #
 # A Core that joins late, or loses its database with its pod, catches up from the history archives on this volume. All
 # pods run on one node, so that they can share it. The two ARTIFICIALLY_ settings make Core publish every 8 ledgers
-# instead of every 64, at the usual 5 s a ledger, so that such a Core waits about a minute and not five.
+# instead of every 64, at the usual 5 s a ledger, so that such a Core waits a minute or two, not five or more.
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
