@@ -9,6 +9,10 @@ export interface Finding {
   readonly detail: string;
   /** `NAMESPACE/POD`, if the finding is about one pod's agent. */
   readonly pod?: string;
+  /** Other pods that suffer from it, and have no finding of their own for that. */
+  readonly affects?: readonly string[];
+  /** What follows from it. */
+  readonly effects?: readonly string[];
   /** A sentence or a command; absent when there is nothing to do. */
   readonly action?: string;
 }
@@ -36,6 +40,8 @@ const apartCodes: ReadonlySet<FindingCode> = new Set([
   "no-peers-planned",
   "node-id-shared",
   "peers-share-address",
+  "passphrase-differs",
+  "validator-unreachable",
 ]);
 
 /** Whether a finding says that a pod is apart from its network, however healthy its Core looks. */

@@ -3,7 +3,9 @@ import { skipReasons } from "../webhook/inject/InjectionDecision.ts";
 
 /** Every finding that `explain` and `status` can report, including the webhook's skip reasons. */
 export const findingCodes = {
+  "network-stopped": "a network has stopped closing ledgers",
   ...skipReasons,
+  "validator-missing": "a StatefulSet lacks the pod of a validator",
   "image-not-pulled": "an image can't be pulled",
   "pod-unschedulable": "no node takes a pod",
   ...cautionCodes,
@@ -29,6 +31,10 @@ export const findingCodes = {
   "drop-peers-unset": "a pod of an earlier release drops no peer until it restarts",
   "agent-blocked": "an agent of an earlier release ignores listed peers",
   "pod-ipv6-only": "it has no IPv4 address, so it can't be listed",
+  "core-not-running": "a Core has crashed or can't start",
+  "core-not-answering": "a Core does not answer its agent",
+  "passphrase-differs": "a Core has another network passphrase than its fellow validators",
+  "validator-unreachable": "the other Cores can't connect to a validator",
   "agent-not-running": "its agent is not running",
   "agent-unreachable": "an agent's status can't be read",
   "agent-status-invalid": "an agent's status does not match the schema, so its row may be incomplete",

@@ -23,7 +23,11 @@ function renderKind(findings: readonly Finding[], unfolded: boolean): readonly s
     action === undefined ? [] : [`what to do: ${action}`];
   const details = isFolded
     ? [fold(findings)]
-    : findings.flatMap(({ detail, action }) => [detail, ...(actions.size > 1 ? advice(action) : [])]);
+    : findings.flatMap(({ detail, effects, action }) => [
+        detail,
+        ...(effects ? [`as a result: ${effects.join("; ")}`] : []),
+        ...(actions.size > 1 ? advice(action) : []),
+      ]);
   const common = isFolded || actions.size === 1 ? advice(first.action) : [];
   return [
     `${severity} ${code}: ${findingCodes[code]}`,

@@ -34,6 +34,7 @@ export function namesIn(
     ...seen(observation.unlabeledPods ?? { state: "absent" }),
     ...others,
   ];
+  const missing = seen(observation.missingPods ?? { state: "absent" });
   const objects = [...pods, ...seen(stellarNodes)];
   const kinds: Readonly<Record<string, readonly unknown[]>> = {
     namespace: [
@@ -41,7 +42,12 @@ export function namesIn(
       ...[...objects.map(({ metadata }) => metadata), ...peers].map(({ namespace }) => namespace),
       peersNamespace,
     ],
-    pod: [...pods.map(({ metadata }) => metadata.name), ...peers.map(({ pod }) => pod), ...about("Pod")],
+    pod: [
+      ...pods.map(({ metadata }) => metadata.name),
+      ...peers.map(({ pod }) => pod),
+      ...about("Pod"),
+      ...missing.flatMap((one) => one.pods),
+    ],
     validator: [...seen(stellarNodes).map(({ metadata }) => metadata.name), ...peers.map(({ name }) => name)],
     node: [
       ...pods.map(({ spec }) => readRecord(spec)?.["nodeName"]),
@@ -53,6 +59,7 @@ export function namesIn(
     object: [
       ...pods.flatMap(({ metadata }) => (metadata.ownerReferences ?? []).map(({ name }) => name)),
       ...pods.map((pod) => workloadOf(pod)?.name),
+      ...missing.map(({ statefulSet }) => statefulSet),
       ...pods.flatMap(({ spec }) => claimsOf(spec)),
       ...events.map(({ involvedObject }) => involvedObject?.name),
     ].filter((name) => typeof name === "string" && !name.startsWith("stellar-peer")),

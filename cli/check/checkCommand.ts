@@ -2,13 +2,14 @@ import { parseDuration } from "../../lib/contract/settings/settingKinds.ts";
 import { ApiError } from "../../lib/kube/ApiError.ts";
 import { systemClock } from "../../lib/runtime/Clock.ts";
 import { type Cluster, clusterHelp, clusterOptions, openCluster } from "../cluster/openCluster.ts";
+import { PodAsker } from "../cluster/PodAsker.ts";
 import type { Command } from "../Command.ts";
 import { readOutputFormat, renderData } from "../OutputFormat.ts";
 import { parseOptions } from "../parseOptions.ts";
 import { renderFindings } from "../renderFindings.ts";
 import { assessStatus } from "../status/assessStatus.ts";
 import { CoreSearch } from "../status/CoreSearch.ts";
-import { observeStatus } from "../status/observeStatus.ts";
+import { observeStatus, type StatusQuestion } from "../status/observeStatus.ts";
 import type { Terminal } from "../Terminal.ts";
 import { UsageError } from "../UsageError.ts";
 import { judge, verdictCodes } from "../Verdict.ts";
@@ -57,13 +58,8 @@ function count(number: number, noun: string): string {
   return `${number} ${noun}${number === 1 ? "" : "s"}`;
 }
 
-async function checkInstalled(
-  { api }: Cluster,
-  namespace: string | undefined,
-  search: CoreSearch,
-  signal: AbortSignal,
-): Promise<readonly Check[]> {
-  const status = assessStatus(await observeStatus(api, { clock: systemClock, namespace, search, signal }));
+async function checkInstalled({ api }: Cluster, question: StatusQuestion): Promise<readonly Check[]> {
+  const status = assessStatus(await observeStatus(api, question));
   const { webhooks, list, agents } = status;
   const seen = [
     count(webhooks.length, "webhook"),
@@ -109,7 +105,13 @@ async function run(args: readonly string[], terminal: Terminal): Promise<number>
   const cluster = openCluster(values, terminal);
   const signal = terminal.interrupted();
   const { api, namespace: usual } = cluster;
-  const search = new CoreSearch();
+  const question = {
+    clock: systemClock,
+    namespace: values.namespace,
+    search: new CoreSearch(),
+    asker: new PodAsker(api),
+    signal,
+  };
   const runChecks = () =>
     values.pre
       ? preChecks({
@@ -118,7 +120,7 @@ async function run(args: readonly string[], terminal: Terminal): Promise<number>
           options: { signal },
           agentImage: values.image,
         })
-      : checkInstalled(cluster, values.namespace, search, signal);
+      : checkInstalled(cluster, question);
   try {
     const checks = await waitFor(runChecks, wait, signal);
     terminal.stdout(renderData(checks, format) ?? renderChecks(checks));

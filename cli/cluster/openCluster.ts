@@ -11,7 +11,7 @@ import { type ClusterAccess, type ClusterChoice, readKubeconfig } from "./readKu
 /** The API calls that commands use, so that tests can fake them. */
 export type ClusterApi = Pick<
   ClusterClient,
-  "get" | "list" | "proxyPod" | "minorVersion" | "may" | "tryCreate" | "lines"
+  "get" | "list" | "proxyPod" | "forwardPod" | "minorVersion" | "may" | "tryCreate" | "lines"
 >;
 
 /** An API client and the kubeconfig's namespace. */

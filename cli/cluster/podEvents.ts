@@ -1,6 +1,7 @@
 import type { CoreV1Event } from "@kubernetes/client-node";
 import type { CallOptions } from "../../lib/kube/KubeApi.ts";
 import type { KubeObject, Wire } from "../../lib/kube/KubeObject.ts";
+import { observe } from "./observe.ts";
 import type { ClusterApi } from "./openCluster.ts";
 
 type EventTime = "eventTime" | "lastTimestamp";
@@ -27,4 +28,26 @@ export async function readPodEvents(
   const fieldSelector = `involvedObject.kind=Pod,involvedObject.name=${name}`;
   const collection = { apiVersion: "v1", kind: "Event", namespace, fieldSelector };
   return (await api.list<ClusterEvent>(collection, options)).items;
+}
+
+/** The last Event about an object if that is a warning, such as a controller's FailedCreate. */
+export async function readWarning(
+  { namespace, uid }: { readonly namespace: string; readonly uid: string },
+  { api, signal }: { readonly api: Pick<ClusterApi, "list">; readonly signal: AbortSignal },
+): Promise<string | undefined> {
+  const collection = {
+    apiVersion: "v1",
+    kind: "Event",
+    namespace,
+    fieldSelector: `involvedObject.uid=${uid}`,
+  };
+  const listed = await observe(api.list<ClusterEvent>(collection, { signal }));
+  const events = listed.state === "seen" ? listed.value.items : [];
+  // Times have whole seconds, so a warning wins against an Event of the same second.
+  const order = (event: ClusterEvent): string => `${eventTime(event).slice(0, 19)} ${event.type}`;
+  const last = events
+    .filter(({ involvedObject }) => involvedObject.uid === uid)
+    .toSorted((one, other) => order(one).localeCompare(order(other)))
+    .at(-1);
+  return last?.type === "Warning" ? `${last.reason}: ${last.message?.slice(0, 500)}` : undefined;
 }

@@ -1,6 +1,7 @@
 import type { ClusterPod } from "../../lib/kube/KubeObject.ts";
-import { names } from "../../lib/contract/names.ts";
+import { annotations, names } from "../../lib/contract/names.ts";
 import type { Finding } from "../Finding.ts";
+import { agentOf, type ContainerStatus, coreContainerOf, ownContainers, statusOf } from "./podContainers.ts";
 
 /** The kubelet's reasons for waiting on an image (Kubernetes 1.37, pkg/kubelet/images/types.go). */
 export const pullFailures =
@@ -8,8 +9,6 @@ export const pullFailures =
 
 /** The kubelet's reasons for a container that is still starting. */
 const starting = new Set(["ContainerCreating", "PodInitializing"]);
-
-type ContainerStatus = NonNullable<NonNullable<ClusterPod["status"]>["containerStatuses"]>[number];
 
 function containerStatuses({ status }: ClusterPod): readonly ContainerStatus[] {
   return [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])];
@@ -48,6 +47,103 @@ export function findPodObstacle(
   return found && { ...found, severity: "problem", detail: `${key}: ${found.detail}`, pod: key };
 }
 
+type Termination = NonNullable<NonNullable<ContainerStatus["state"]>["terminated"]>;
+
+/** How a container last ended. Between two tries, the kubelet shows that as its state or as its last state. */
+function lastEnd(status: ContainerStatus | undefined): Termination | undefined {
+  return status?.state?.terminated ?? status?.lastState?.terminated;
+}
+
+function describeEnd({ exitCode, reason }: Termination, limit: string | undefined): string {
+  if (reason !== "OOMKilled") return `exited with code ${exitCode}${reason ? ` (${reason})` : ""}`;
+  return `was OOMKilled (exit code ${exitCode}) with ${limit === undefined ? "no memory limit of its own" : `a memory limit of ${limit}`}`;
+}
+
+/** The container that has crashed is the previous one only once the kubelet has moved on from it. */
+function crashLogs({ metadata }: ClusterPod, { name, state }: ContainerStatus): string {
+  const previous = state?.terminated ? "" : " --previous";
+  return `kubectl -n ${metadata.namespace} logs ${metadata.name} -c ${name}${previous}`;
+}
+
+/** Twice the limit, and at least twice the chart's default. */
+function raisedLimit(limit: string): string {
+  const [, amount = "0", unit] = /^(\d+)([MG])i?$/.exec(limit) ?? [];
+  return `${Math.max(256, 2 * Number(amount) * (unit === "G" ? 1_024 : 1))}Mi`;
+}
+
+/** An agent gets no limit in a pod without requests, or with pod-level resources. */
+const withoutLimitStep =
+  "its node or its pod ran out of memory: give Core a memory request in the pod's template, or raise the pod's spec.resources";
+
+/** An agent whose last run ended for lack of memory. The kernel's kill leaves nothing in its log. */
+export function findAgentKill(pod: ClusterPod): (Finding & { readonly pod: string }) | undefined {
+  const end = lastEnd(statusOf(pod, names.container));
+  if (end?.reason !== "OOMKilled") return undefined;
+  const { annotations: own = {}, labels = {}, name, namespace } = pod.metadata;
+  const limit = agentOf(pod)?.resources?.limits?.["memory"];
+  const key = `${namespace}/${name}`;
+  const detail = `${key}: container ${names.container} ${describeEnd(end, limit)}`;
+  const found = { severity: "problem", code: "agent-not-running", detail, pod: key } as const;
+  if (limit === undefined) return { ...found, action: withoutLimitStep };
+  const raise =
+    annotations.agentMemoryLimit in own
+      ? `set the annotation ${annotations.agentMemoryLimit}: ${raisedLimit(limit)} on the pod's template`
+      : `helm upgrade with --set agent.resources.limits.memory=${raisedLimit(limit)}`;
+  const byName = "statefulset.kubernetes.io/pod-name";
+  const only = byName in labels ? ` -l ${byName}=${name}` : "";
+  return {
+    ...found,
+    action: `${raise}; then: kubectl stellar-peers rollout --restart=all -n ${namespace}${only}`,
+  };
+}
+
+/** Milliseconds after a crash in which a Core that runs again, and does not answer yet, still counts as crashed. */
+const crashMemory = 120_000;
+
+interface CoreSigns {
+  /** The agent gets no answer from Core. */
+  readonly isSilent: boolean;
+  /** Milliseconds since 1970. */
+  readonly now: number;
+}
+
+function findContainerObstacle(
+  pod: ClusterPod,
+  { name, resources }: ReturnType<typeof ownContainers>[number],
+  { isSilent, now }: CoreSigns,
+): Pick<Finding, "action" | "detail"> | undefined {
+  const status = statusOf(pod, name);
+  const { running, waiting } = status?.state ?? {};
+  const reason = waiting?.reason ?? "";
+  if (!status || starting.has(reason) || pullFailures.test(reason)) return undefined;
+  const end = lastEnd(status);
+  if (waiting && reason !== "CrashLoopBackOff") {
+    const action = `kubectl -n ${pod.metadata.namespace} describe pod ${pod.metadata.name}`;
+    return { detail: joined(`container ${name} is waiting`, reason, waiting.message), action };
+  }
+  if (!end) return undefined;
+  const isRecentCrash = end.exitCode !== 0 && now - Date.parse(end.finishedAt ?? "") < crashMemory;
+  if (running && !(isSilent && isRecentCrash)) return undefined;
+  const { restartCount: restarts = 0 } = status;
+  const count = restarts === 0 ? "" : `, and has restarted ${restarts === 1 ? "once" : `${restarts} times`}`;
+  const raise = end.reason === "OOMKilled" ? "give it more memory in the pod's template; its log: " : "";
+  return {
+    detail: `container ${name} ${describeEnd(end, resources?.limits?.["memory"])}${count}`,
+    action: raise + crashLogs(pod, status),
+  };
+}
+
+/** Why Core's container does not run. If nothing tells which container that is, any counts while Core is silent. */
+export function findCoreObstacle(
+  pod: ClusterPod,
+  signs: CoreSigns,
+): Pick<Finding, "action" | "code" | "detail"> | undefined {
+  const core = coreContainerOf(pod);
+  const candidates = core ? [core] : signs.isSilent ? ownContainers(pod) : [];
+  const [found] = candidates.flatMap((container) => findContainerObstacle(pod, container, signs) ?? []);
+  return found && { code: "core-not-running", ...found };
+}
+
 /** Like `findPodObstacle`, but for a validator's pod. Also finds an agent that has crashed or can't be created. */
 export function findValidatorObstacle(pod: ClusterPod): (Finding & { readonly pod: string }) | undefined {
   const { namespace = "default", name = "" } = pod.metadata;
@@ -58,9 +154,11 @@ export function findValidatorObstacle(pod: ClusterPod): (Finding & { readonly po
       : `correct the image or the imagePullSecrets in the pod's template: ${describe}`,
   );
   if (obstacle) return obstacle;
-  const { waiting, terminated } =
-    containerStatuses(pod).find((one) => one.name === names.container)?.state ?? {};
-  if (!waiting && !terminated) return undefined;
+  const status = statusOf(pod, names.container);
+  const { waiting, terminated } = status?.state ?? {};
+  if (!status || (!waiting && !terminated)) return undefined;
+  const killed = findAgentKill(pod);
+  if (killed) return killed;
   const state = waiting
     ? joined("is waiting", waiting.reason, waiting.message)
     : `has terminated: ${terminated?.reason ?? ""} (exit code ${terminated?.exitCode ?? "unknown"})`;

@@ -1,6 +1,7 @@
 import { systemClock } from "../../lib/runtime/Clock.ts";
 import { exitCodes } from "../../lib/runtime/exitCodes.ts";
 import { clusterHelp, clusterOptions, openCluster } from "../cluster/openCluster.ts";
+import { PodAsker } from "../cluster/PodAsker.ts";
 import type { Command } from "../Command.ts";
 import { CommandError } from "../CommandError.ts";
 import { parseOptions } from "../parseOptions.ts";
@@ -60,8 +61,12 @@ async function run(args: readonly string[], terminal: Terminal): Promise<number>
   const { api, names } = openCluster(values, terminal);
   const signal = terminal.interrupted();
   const search = new CoreSearch();
+  const asker = new PodAsker(api);
   const readFleet = async (ended: AbortSignal) =>
-    planFleet(await observeStatus(api, { clock: systemClock, namespace, search, signal: ended }), names);
+    planFleet(
+      await observeStatus(api, { clock: systemClock, namespace, search, asker, signal: ended }),
+      names,
+    );
   let server: DashboardServer | undefined;
   try {
     const fleets = new FleetWatch({ clock: systemClock, readFleet, first: await readFleet(signal) });

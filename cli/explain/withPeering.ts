@@ -20,8 +20,14 @@ function listFindings({ findings, unknown }: Status): readonly Finding[] {
 export function withPeering(explanation: Explanation, pod: ClusterPod, status: Status): Explanation {
   const reported = new Set(explanation.findings.map(({ code }) => code));
   const isInjected = explanation.verdict === "injected";
+  const key = objectKey(pod);
   const added = [
-    ...status.findings.filter((finding) => finding.pod === objectKey(pod)),
+    ...status.findings.flatMap((finding) => {
+      if (finding.pod === key) return [finding];
+      if (!finding.affects?.includes(key)) return [];
+      // Another pod's problem is only a warning for this one.
+      return [finding.pod === undefined ? finding : { ...finding, severity: "warning" as const }];
+    }),
     ...(isInjected && isValidator(pod) ? listFindings(status) : []),
   ].filter(({ code }) => !reported.has(code) && !explained.has(code));
   // The reason why a pod is not injected stays first.

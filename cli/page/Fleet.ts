@@ -40,6 +40,8 @@ export interface FindingKind {
     readonly action?: string | undefined;
     /** The id of the validator it is about. */
     readonly validator?: string | undefined;
+    /** The ids of other validators that suffer from it. */
+    readonly affected?: readonly string[];
   }[];
 }
 

@@ -7,20 +7,20 @@ export function linkTo(id: string): string {
 }
 
 /** The first finding, shown while the others are folded away. */
-function renderPreview({ findings: [first, ...others] }: FindingKind, isOwn: boolean): Markup {
-  const subject = first?.validator === undefined || isOwn ? "" : `${first.validator}: `;
+function renderPreview({ findings: [first, ...others] }: FindingKind, viewed: string | undefined): Markup {
+  const subject = first?.validator === undefined || first.validator === viewed ? "" : `${first.validator}: `;
   const more = others.length === 0 ? "" : ` (and ${others.length} more)`;
   return markup("span", { class: "preview" }, `${subject}${first?.detail}${more}`);
 }
 
-/** `isOwn`: the findings appear in their own validator's view. */
-function renderKind(kind: FindingKind, isOwn: boolean): Markup {
+/** `viewed`: the validator in whose view the findings appear. */
+function renderKind(kind: FindingKind, viewed: string | undefined): Markup {
   const { findings, page, severity, title } = kind;
   const items = findings.map(({ action, detail, validator }) =>
     markup(
       "li",
       {},
-      ...(validator === undefined || isOwn
+      ...(validator === undefined || validator === viewed
         ? []
         : [markup("a", { href: linkTo(validator) }, validator), ": "]),
       detail,
@@ -35,7 +35,7 @@ function renderKind(kind: FindingKind, isOwn: boolean): Markup {
       {},
       markup("span", { class: "severity" }, severity),
       markup("strong", {}, title),
-      renderPreview(kind, isOwn),
+      renderPreview(kind, viewed),
     ),
     markup("ul", {}, ...items),
     /^https?:/.test(page)
@@ -50,7 +50,9 @@ export function renderFindings({ findings }: Fleet, validator?: string): Markup 
   const kinds = findings
     .map((kind) => ({
       ...kind,
-      findings: kind.findings.filter((one) => !isOwn || one.validator === validator),
+      findings: kind.findings.filter(
+        (one) => !isOwn || one.validator === validator || one.affected?.includes(validator),
+      ),
     }))
     .filter((kind) => kind.findings.length > 0);
   if (kinds.length === 0) return "";
@@ -58,6 +60,6 @@ export function renderFindings({ findings }: Fleet, validator?: string): Markup 
     "section",
     { id: "findings", "aria-label": "Findings" },
     isOwn ? "" : markup("h2", {}, "Findings"),
-    ...kinds.map((kind) => renderKind(kind, isOwn)),
+    ...kinds.map((kind) => renderKind(kind, validator)),
   );
 }

@@ -12,7 +12,9 @@ function aboutWebhook({ availableReplicas, name, namespace, replicas, version }:
 
 function aboutList({ list, unknown }: Status): string {
   if (!list) return unknown.includes("list") ? unreadable : "No usable list of validators is published.";
-  const counts = Object.entries(list.networks).map(([network, count]) => `${count} on ${network}`);
+  const counts = Object.entries(list.networks).map(
+    ([network, count]) => `${count} on ${network || "an unnamed network"}`,
+  );
   const validators = `${list.peers || "no"} ${list.peers === 1 ? "validator" : "validators"}`;
   return `Revision ${list.revision} has ${validators}${counts.length > 1 ? `: ${counts.join(", ")}` : ""}.`;
 }

@@ -27,10 +27,17 @@ function kindOf(
     severity: findings[0]?.severity ?? "note",
     title: findingCodes[code],
     page: learnMore(code),
-    findings: findings.map(({ action, detail, pod = "" }) => {
+    findings: findings.map(({ action, affects = [], detail, effects, pod = "" }) => {
       const validator = validators.get(pod);
       // The page shows the validator's name instead of the pod's.
-      return { detail: validator === undefined ? detail : detail.replace(`${pod}: `, ""), action, validator };
+      const own = validator === undefined ? detail : detail.replace(`${pod}: `, "");
+      const affected = affects.flatMap((other) => validators.get(other) ?? []);
+      return {
+        detail: [own, ...(effects ?? [])].join("; "),
+        action,
+        validator,
+        ...(affected.length > 0 && { affected }),
+      };
     }),
   };
 }
@@ -54,6 +61,8 @@ function headline({ findings, verdict }: Status, networks: readonly Network[]): 
   const suspended = validators.filter(({ state }) => state === "suspended").length;
   if (verdict === "well") return suspended === 0 ? "All is well" : `No problems, ${suspended} suspended`;
   if (verdict === "unknown") return "Nothing wrong was found, but some data could not be read";
+  const stopped = findings.filter(({ code }) => code === "network-stopped").length;
+  if (stopped > 0) return stopped === 1 ? "A network has stopped" : `${stopped} networks have stopped`;
   const failing = validators.filter(({ state }) => isTroubled(state)).length;
   if (failing > 0)
     return `${failing} of ${validators.length} validators ${failing === 1 ? "has" : "have"} a problem`;

@@ -4,8 +4,8 @@ import { seenItems } from "../cluster/observe.ts";
 import { isApart } from "../Finding.ts";
 import type { FindingCode } from "../findingCodes.ts";
 import type { Link, Network, Validator, ValidatorState } from "../page/Fleet.ts";
-import { describeCore, describeQuorum } from "../status/plainWords.ts";
-import type { AgentReport } from "../status/readAgentReport.ts";
+import { describeCore, describeNetworkName, describeQuorum } from "../status/plainWords.ts";
+import { type AgentReport, isClosing } from "../status/readAgentReport.ts";
 import type { AgentStatus, Status } from "../status/Status.ts";
 import type { StatusObservation, StellarNode } from "../status/StatusObservation.ts";
 import { validatorFacts } from "./validatorFacts.ts";
@@ -37,17 +37,18 @@ function podOf({ cluster, namespace, pod }: Peer): string | undefined {
 function describeState(
   { cluster, namespace }: Named,
   agent: AgentStatus | undefined,
-  { absence, apart, isForbidden }: Subject,
+  { absence, apart, failure, isForbidden }: Subject,
 ): readonly [ValidatorState, string] {
   if (cluster !== undefined) return ["external", `in cluster ${cluster}`];
   if (namespace === "") return ["external", "outside of the cluster"];
   if (absence === "suspended") return [absence, "suspended"];
+  if (failure !== undefined) return ["failing", failure];
   if (apart !== undefined) return ["apart", apart];
   if (!agent && absence) return [absence, "not in the list"];
   if (!agent) return ["unknown", "no agent seen"];
   if (!agent.answers) return isForbidden ? ["unknown", "access denied"] : ["silent", "agent does not answer"];
   if (agent.core.verdict === "unknown") return ["unknown", "not checked yet"];
-  if (agent.core.verdict !== "healthy") return ["failing", describeCore(agent.core)];
+  if (!isClosing(agent.core)) return ["failing", describeCore(agent.core)];
   return absence ? [absence, "healthy, not in the list"] : ["healthy", "healthy"];
 }
 
@@ -58,6 +59,8 @@ interface Subject {
   readonly isForbidden: boolean;
   /** Why it is apart from its network, in a few words. */
   readonly apart?: string | undefined;
+  /** Why its Core does not run, in a few words. */
+  readonly failure?: string | undefined;
   /** Set for a validator that the list lacks. */
   readonly absence?: "suspended" | "unlisted" | undefined;
 }
@@ -81,7 +84,7 @@ function validatorOf(subject: Subject): Validator {
     quorum: (known && describeQuorum(known)) ?? "",
     version: known?.version ?? "",
     facts: [...validatorFacts(agent), ["address", peer.peerString ?? "It has none in the list."]],
-    pod: agent || subject.apart !== undefined || subject.absence ? pod : undefined,
+    pod: agent || (subject.apart ?? subject.failure) !== undefined || subject.absence ? pod : undefined,
   };
 }
 
@@ -116,6 +119,14 @@ const apartLabels: Partial<Record<FindingCode, string>> = {
   "no-peers-planned": "given no peers",
   "node-id-shared": "shares its node id",
   "peers-share-address": "sees peers through a proxy",
+  "passphrase-differs": "has another passphrase",
+  "validator-unreachable": "can't be reached",
+};
+
+const failureLabels: Partial<Record<FindingCode, string>> = {
+  "validator-missing": "has no pod",
+  "core-not-running": "not running",
+  "core-not-answering": "does not answer",
 };
 
 type Member = readonly [network: string, Subject];
@@ -133,21 +144,29 @@ function podMembers(
       .toReversed()
       .map(({ code, pod = "" }) => [pod, apartLabels[code] ?? code]),
   );
+  const failures = new Map(
+    findings.flatMap(({ code, pod }) =>
+      failureLabels[code] && pod ? [[pod, failureLabels[code]] as const] : [],
+    ),
+  );
   const absent = new Set(findings.flatMap(({ code, pod }) => (code === "validator-not-listed" && pod) || []));
   const about = (pod: string): Omit<Subject, "peer"> => ({
     pod,
     agent: byPod.get(pod),
     isForbidden: answers.get(pod)?.state === "forbidden",
     apart: apart.get(pod),
+    failure: failures.get(pod),
     absence: absent.has(pod) ? "unlisted" : undefined,
   });
   const listed = peers.map((peer): Member => {
     const subject = about(podOf(peer) ?? "");
     const network = peer.network || (subject.agent?.answers && subject.agent.network) || unknownNetwork;
-    return [peer.namespace === "" ? peer.network : network, { peer, ...subject }];
+    return [peer.namespace === "" ? describeNetworkName(peer.network) : network, { peer, ...subject }];
   });
   const pods = new Set(listed.map(([, { pod }]) => pod));
-  const others = [...new Set([...byPod.keys(), ...apart.keys(), ...absent])].filter((pod) => !pods.has(pod));
+  const others = [...new Set([...byPod.keys(), ...apart.keys(), ...failures.keys(), ...absent])].filter(
+    (pod) => !pods.has(pod),
+  );
   const unlisted = others.map((pod): Member => {
     const [namespace = "", name = ""] = pod.split("/");
     const subject = about(pod);

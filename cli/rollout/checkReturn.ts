@@ -9,7 +9,7 @@ import { askAgent } from "./askAgent.ts";
 import type { CoreState, Survey, Validator } from "./CoreSurvey.ts";
 import { controllerReference } from "./observeOwner.ts";
 import type { RestartStep } from "./planRollout.ts";
-import { readWarning } from "./readWarning.ts";
+import { readWarning } from "../cluster/podEvents.ts";
 import { startGrace } from "./returning.ts";
 import type { RolloutContext } from "./RolloutApi.ts";
 import type { Check } from "./waitFor.ts";

@@ -7,6 +7,7 @@ import type { InjectionSettings } from "../../webhook/inject/injectionSettings.t
 import type { Installation } from "../cluster/Installation.ts";
 import type { Observed } from "../cluster/observe.ts";
 import type { DrainObservation } from "../drain/observeDrain.ts";
+import type { MissingPods } from "./causes/missingPods.ts";
 import type { AgentAnswer } from "./observeAgents.ts";
 
 /** The parts of a StellarNode (stellar.org/v1alpha1) that are read here. */
@@ -44,6 +45,8 @@ export interface StatusObservation {
   readonly pods: Observed<readonly ClusterPod[]>;
   /** Pods that look like Core and have none of our labels. Absent if no search ran. */
   readonly unlabeledPods?: Observed<readonly ClusterPod[]>;
+  /** The pods that StatefulSets of validators lack. */
+  readonly missingPods?: Observed<readonly MissingPods[]>;
   /** The responses of these pods' agents, by `namespace/pod`. */
   readonly agents: ReadonlyMap<string, AgentAnswer>;
   /** `absent`: the release follows no other clusters. */

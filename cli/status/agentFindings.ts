@@ -1,19 +1,19 @@
-import { annotations, labels } from "../../lib/contract/names.ts";
+import { annotations, labels, names } from "../../lib/contract/names.ts";
 import { isSnapshotName } from "../../lib/contract/operatorHelpers.ts";
 import { maxLedgerAge } from "../../lib/contract/status/AgentStatus.ts";
-import { countQuorumSet, isAtRisk } from "../../lib/contract/status/Quorum.ts";
 import { agentVariables } from "../../lib/contract/settings/agentVariables.ts";
-import { objectKey } from "../../lib/kube/KubeObject.ts";
+import { type ClusterPod, objectKey } from "../../lib/kube/KubeObject.ts";
 import { changedSettings } from "../../webhook/inject/changedSettings.ts";
 import { isOperatorsHelper } from "../../webhook/provision/survey/unlistedPods.ts";
 import { seenItems } from "../cluster/observe.ts";
-import { agentVariable } from "../cluster/podContainers.ts";
+import { isAgentJustUpgraded, statusOf } from "../cluster/podContainers.ts";
+import { findAgentKill } from "../cluster/podObstacles.ts";
 import { type Finding, notVisible } from "../Finding.ts";
 import { formerAgentFindings } from "./formerAgents.ts";
-import type { AgentAnswer } from "./observeAgents.ts";
+import type { AgentFailure } from "./observeAgents.ts";
 import { describeSource } from "./plainWords.ts";
-import type { AgentReport } from "./readAgentReport.ts";
-import { isEveryMissingRefused, refusalFindings } from "./refusalFindings.ts";
+import { isClosing } from "./readAgentReport.ts";
+import { refusalFindings } from "./refusalFindings.ts";
 import type { AgentStatus } from "./Status.ts";
 import type { StatusObservation } from "./StatusObservation.ts";
 
@@ -25,20 +25,27 @@ const longDifference = 600;
 const accessStep =
   "if it is forbidden, run helm upgrade with the same values, which restores the roles; otherwise let the pod reach the API server";
 
+const startingStep = "the agent has just started: try again in a few seconds";
+
 function logsOf(pod: string): string {
   const [namespace = "", name = ""] = pod.split("/");
   return `kubectl logs ${name} -n ${namespace} -c peer-agent`;
 }
 
-function silent(pod: string, detail: string): Finding {
+/** If the kubelet says that the agent runs and the API server gets no answer, the way between them is closed. */
+function silent(pod: string, answer: AgentFailure, live: ClusterPod | undefined, now: number): Finding {
+  const killed = live && findAgentKill(live);
+  if (killed) return killed;
   const [namespace = "", name = ""] = pod.split("/");
-  return {
-    severity: "warning",
-    code: "agent-unreachable",
-    detail: `${pod}: ${detail}`,
-    pod,
-    action: `kubectl describe pod ${name} -n ${namespace}`,
-  };
+  const { closedPort, detail } = answer;
+  const found = { code: "agent-unreachable", detail: `${pod}: ${detail}`, pod } as const;
+  if (isAgentJustUpgraded(live, now)) return { severity: "note", ...found, action: startingStep };
+  const isRunning = live && statusOf(live, names.container)?.state?.running !== undefined;
+  const action =
+    isRunning && closedPort !== undefined
+      ? `the agent runs, so a firewall or a NetworkPolicy probably keeps the API server from port ${closedPort} of the pods: open it, or get the right to create pods/portforward, which this command then uses`
+      : `kubectl describe pod ${name} -n ${namespace}`;
+  return { severity: "warning", ...found, action };
 }
 
 function failed(pod: string, detail: string): Finding {
@@ -101,72 +108,36 @@ function healthStep(pod: string, reason: string): string {
   return logsOf(pod);
 }
 
-function connectStep(pod: string, onlyReports: boolean, report: AgentReport): string {
-  if (isEveryMissingRefused(report))
-    return "these peers answer but are refused; another finding for this pod says why";
-  if (onlyReports)
-    return `its agent only reports: set the annotation ${annotations.reload}, or the chart's agent.reload, to auto, then run kubectl stellar-peers rollout --restart`;
-  return `check that these Cores run, that NetworkPolicies admit them, and that the port is their PEER_PORT (a port named core-peer, the annotation ${annotations.corePeerPort} or the chart's agent.corePeerPort): ${logsOf(pod)}`;
-}
-
-function coreFindings(
-  { pod, core, connected, planned, missing }: AnsweringAgent,
-  onlyReports: boolean,
-  report: AgentReport,
-): readonly Finding[] {
-  const findings: Finding[] = [];
+function healthFindings({ pod, core, planned }: AnsweringAgent, isStarting: boolean): readonly Finding[] {
+  const isRecent = (core.ledgerAgeSeconds ?? Infinity) < maxLedgerAge;
   // The only validator of its network closes ledgers without any peer.
-  const isClosing = (core.ledgerAgeSeconds ?? Infinity) < maxLedgerAge;
-  const isAlone = core.reason === "isolated" && planned === 0 && isClosing;
-  if (core.verdict !== "healthy" && !isAlone)
-    findings.push({
-      severity: "warning",
-      code: "core-not-healthy",
-      detail: [pod, core.reason || "not checked yet", core.detail].filter((part) => part !== "").join(": "),
-      pod,
-      action: healthStep(pod, core.reason),
-    });
-  if (connected < planned)
-    findings.push({
-      severity: "warning",
-      code: "peers-unconnected",
-      detail: `${pod}: ${connected} of ${planned} planned peers are connected; missing: ${missing.slice(0, 5).join(", ")}`,
-      pod,
-      action: connectStep(pod, onlyReports, report),
-    });
-  return findings;
-}
-
-function quorumFindings({ pod, core, quorum }: AnsweringAgent): readonly Finding[] {
-  if (!quorum || core.verdict !== "healthy" || !isAtRisk(quorum)) return [];
-  const code = "quorum-at-risk";
-  const { agree = 0 } = quorum;
-  const size = countQuorumSet(quorum);
-  if (agree === size) {
-    const detail = `${pod}: all ${size} validators of its quorum set agree, and it needs each of them`;
-    return [{ severity: "note", code, detail, pod }];
-  }
-  const [namespace = "", name = ""] = pod.split("/");
-  const detail = `${pod}: ${agree} of ${size} validators of its quorum set agree`;
-  const action = `Core's /quorum names the others: kubectl port-forward ${name} -n ${namespace} 11626`;
-  return [{ severity: "warning", code, detail, pod, action }];
+  const isAlone = core.reason === "isolated" && planned === 0 && isRecent;
+  if (isClosing(core) || isAlone) return [];
+  const detail = [pod, core.reason || "not checked yet", core.detail]
+    .filter((part) => part !== "")
+    .join(": ");
+  const found = { code: "core-not-healthy", detail, pod } as const;
+  if (isStarting && (core.verdict === "unknown" || (core.reason === "no-list" && isRecent)))
+    return [{ severity: "note", ...found, action: startingStep }];
+  return [{ severity: "warning", ...found, action: healthStep(pod, core.reason) }];
 }
 
 function ofOne(
   agent: AgentStatus,
   listHashes: readonly string[],
-  onlyReports: boolean,
-  answer: AgentAnswer | undefined,
+  { agents, now }: StatusObservation,
+  live: ClusterPod | undefined,
 ): readonly Finding[] {
-  if (answer?.state === "unreachable" && answer.hasFailed) return [failed(agent.pod, answer.detail)];
-  if (!agent.answers) return [silent(agent.pod, agent.detail)];
-  if (answer?.state !== "seen") return [];
+  const answer = agents.get(agent.pod);
+  if (!answer) return [];
+  if (answer.state === "unreachable" && answer.hasFailed) return [failed(agent.pod, answer.detail)];
+  if (answer.state !== "seen") return [silent(agent.pod, answer, live, now)];
+  if (!agent.answers) return [];
   return [
     ...formerAgentFindings(agent.pod, agent),
     ...viewFindings(agent, listHashes),
     ...refusalFindings(agent.pod, answer.value),
-    ...coreFindings(agent, onlyReports, answer.value),
-    ...quorumFindings(agent),
+    ...healthFindings(agent, isAgentJustUpgraded(live, now)),
   ];
 }
 
@@ -219,11 +190,7 @@ export function agentFindings(
   const isLeaderOutdated = [...outdated].some((pod) => holder.startsWith(`${pod}/`));
   const hashFor = (pod: string) =>
     others.has(pod.split("/")[0] ?? "") || (isLeaderOutdated && !outdated.has(pod)) ? [] : listHashes;
-  const reporting = new Set(
-    seenItems(observation.pods)
-      .filter((pod) => agentVariable(pod, agentVariables.reload.variable) === "off")
-      .map(objectKey),
-  );
+  const pods = new Map(seenItems(observation.pods).map((pod) => [objectKey(pod), pod]));
   const withoutCore = new Set(
     seenItems(observation.pods)
       .filter((pod) => isOperatorsHelper(pod) && isSnapshotName(pod.metadata.name ?? ""))
@@ -235,8 +202,6 @@ export function agentFindings(
   return [
     ...forbiddenFindings(observation),
     ...mismatchFindings(observation),
-    ...asked.flatMap((agent) =>
-      ofOne(agent, hashFor(agent.pod), reporting.has(agent.pod), observation.agents.get(agent.pod)),
-    ),
+    ...asked.flatMap((agent) => ofOne(agent, hashFor(agent.pod), observation, pods.get(agent.pod))),
   ];
 }

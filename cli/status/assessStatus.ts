@@ -8,9 +8,12 @@ import { judge } from "../Verdict.ts";
 import type { AgentStatus, Status, StatusPart, WebhookStatus } from "./Status.ts";
 import { agentFindings } from "./agentFindings.ts";
 import { assessPods } from "./assessPods.ts";
+import { coreCauses } from "./causes/coreCauses.ts";
+import { Cores } from "./causes/Cores.ts";
+import { foldConsequences } from "./causes/foldConsequences.ts";
+import { missingPodFindings } from "./causes/missingPods.ts";
 import { withPublishedRevision } from "./deprecated.ts";
 import { namespaceFindings, namespaceStatuses, servedByOthers } from "./namespaceStatuses.ts";
-import { reportsOf } from "./peeringFindings.ts";
 import { preferredKeys } from "./preferredKeys.ts";
 import { provisioningFindings } from "./provisioning.ts";
 import { leadingPod, readLeader } from "./readLeader.ts";
@@ -93,10 +96,13 @@ export function assessStatus(observation: StatusObservation): Status {
     .map(withoutEmptyConfirmation(podFindings));
   const started = agents.filter(({ pod }) => !stuck.has(pod));
   const { drains, findings: drainFindings } = assessDrain(observation);
-  const findings = sortFindings([
+  const cores = new Cores(observation, peers ?? []);
+  const found = [
     ...installationFindings(installations),
     ...(installations.state === "seen" ? sideBySideFindings(installations.value) : []),
     ...provisioningFindings(observation.provisioning ?? [], observation.onlyNamespace),
+    ...missingPodFindings(observation.missingPods),
+    ...coreCauses(cores, observation.now),
     ...podFindings,
     ...listFindings,
     ...leaderFindings,
@@ -104,8 +110,9 @@ export function assessStatus(observation: StatusObservation): Status {
     ...agentFindings(observation, started, hashes, others),
     ...linkFindings(links),
     ...drainFindings,
-  ]);
-  const preferredPeerKeys = preferredKeys(reportsOf(observation), peers ?? []);
+  ];
+  const findings = sortFindings(foldConsequences(found, observation, cores));
+  const preferredPeerKeys = preferredKeys(cores.reports, peers ?? []);
   return {
     verdict: judge(findings),
     unknown: unknownParts(observation),

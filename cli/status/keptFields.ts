@@ -1,4 +1,4 @@
-import { prefix } from "../../lib/contract/names.ts";
+import { labels, prefix } from "../../lib/contract/names.ts";
 import { readList, readRecord } from "../../lib/contract/readFields.ts";
 import { type KeptKind, keptMetadata } from "../../lib/kube/keepFields.ts";
 import { keepAgentVariables } from "../../webhook/inject/changedSettings.ts";
@@ -13,10 +13,14 @@ const ports = { name: true, containerPort: true, hostPort: true, protocol: true 
 
 const ownerReferences = { kind: true, name: true, controller: true } as const;
 
+const terminated = { reason: true, exitCode: true, finishedAt: true } as const;
+
 const containerStatus = {
   name: true,
   image: true,
-  state: { waiting: { reason: true, message: true }, terminated: { reason: true, exitCode: true } },
+  state: { waiting: { reason: true, message: true }, running: { startedAt: true }, terminated },
+  lastState: { terminated },
+  restartCount: true,
 } as const;
 
 const container = {
@@ -79,6 +83,18 @@ export const keptFields = {
         restartPolicy: true,
       },
       status: { phase: true },
+    },
+  },
+  StatefulSet: {
+    characters: 8 * 1024,
+    fields: {
+      metadata: keptMetadata,
+      spec: {
+        replicas: true,
+        ordinals: true,
+        template: { metadata: { labels: { [labels.nodeType]: true } } },
+      },
+      status: { replicas: true, observedGeneration: true },
     },
   },
   StellarNode: {

@@ -8,13 +8,14 @@ import { mapConcurrently } from "../../lib/runtime/mapConcurrently.ts";
 import { injectionVariables } from "../../webhook/inject/injectionSettings.ts";
 import { hasEnded } from "../../webhook/inject/Pod.ts";
 import type { ClusterApi } from "../cluster/openCluster.ts";
+import { PodAsker, type PodAnswer } from "../cluster/PodAsker.ts";
 import { agentVariable, isInjected } from "../cluster/podContainers.ts";
 import { maxTextLength } from "./boundedText.ts";
 import { isFormerStatus } from "./formerAgents.ts";
 import { type AgentReport, readAgentReport } from "./readAgentReport.ts";
 
 /** The calls that asking an agent needs. */
-export type AgentApi = Pick<ClusterApi, "may" | "proxyPod">;
+type AgentApi = Pick<ClusterApi, "forwardPod" | "may" | "proxyPod">;
 
 /** Reads the agent's port from its environment. With host networking or in a mesh, no probe names the port. */
 function agentPort(pod: ClusterPod): number {
@@ -24,7 +25,17 @@ function agentPort(pod: ClusterPod): number {
   );
 }
 
-/** The result of querying one agent. `detail` says why the request failed. */
+/** Why an agent gave no status. */
+export interface AgentFailure {
+  readonly state: "unreachable" | "forbidden";
+  readonly detail: string;
+  /** The agent's process answers that its loops don't run. */
+  readonly hasFailed?: true;
+  /** The agent's port, if the API server gets no answer from it and port-forward is no option. */
+  readonly closedPort?: number;
+}
+
+/** The result of querying one agent. */
 export type AgentAnswer =
   | {
       readonly state: "seen";
@@ -32,12 +43,7 @@ export type AgentAnswer =
       /** The first place where the answer does not match the schema of `/status`. */
       readonly mismatch?: string;
     }
-  | {
-      readonly state: "unreachable" | "forbidden";
-      readonly detail: string;
-      /** The agent's process answers that its loops don't run. */
-      readonly hasFailed?: true;
-    };
+  | AgentFailure;
 
 /** Number of agents queried concurrently. */
 const concurrency = 16;
@@ -79,57 +85,67 @@ function findMismatch(answer: unknown): { readonly mismatch?: string } {
   return { mismatch: `/status${instancePath} ${message}`.slice(0, maxTextLength) };
 }
 
-interface Asking {
-  readonly api: AgentApi;
-  readonly mayAsk: (namespace: string) => Promise<boolean>;
-  readonly signal: AbortSignal;
-}
-
-async function ask(pod: ClusterPod, { api, mayAsk, signal }: Asking): Promise<AgentAnswer> {
-  const { namespace = "", name = "" } = pod.metadata;
-  const port = agentPort(pod);
-  try {
-    const answer = await api.proxyPod({ namespace, name, port }, "/status", { signal, deadline });
-    const other = answersFor(answer, pod);
-    if (other !== undefined)
-      return {
-        state: "unreachable",
-        detail: `the agent of ${other} is using its port: set another with the annotation ${annotations.healthPort}`,
-      };
-    const value = readAgentReport(answer);
-    return value
-      ? { state: "seen", value, ...findMismatch(answer) }
-      : { state: "unreachable", detail: "the response is not an agent's status" };
-  } catch (error) {
-    signal.throwIfAborted();
-    if (!(error instanceof ApiError)) throw error;
-    const detail = error.message.slice(0, maxTextLength);
-    if (error.reason === names.agentFailedReason) return { state: "unreachable", detail, hasFailed: true };
-    if (error.status !== 403) return { state: "unreachable", detail };
-    if (!(await mayAsk(namespace))) return { state: "forbidden", detail };
+function readAnswer(answer: unknown, pod: ClusterPod): AgentAnswer {
+  const other = answersFor(answer, pod);
+  if (other !== undefined)
     return {
       state: "unreachable",
-      detail: `${detail}: exclude port ${port} from the mesh's proxy in the pod`,
+      detail: `the agent of ${other} is using its port: set another with the annotation ${annotations.healthPort}`,
     };
-  }
+  const value = readAgentReport(answer);
+  return value
+    ? { state: "seen", value, ...findMismatch(answer) }
+    : { state: "unreachable", detail: "the response is not an agent's status" };
+}
+
+type NoAnswer = Extract<PodAnswer, { state: "failed" }>;
+
+/** Asks one pod's agent for its status. Rejects only with the signal's reason. */
+export async function askForStatus(
+  pod: ClusterPod,
+  asker: Pick<PodAsker, "ask">,
+  signal: AbortSignal,
+): Promise<AgentAnswer | NoAnswer> {
+  const { namespace = "", name = "" } = pod.metadata;
+  const answer = await asker.ask({ namespace, name, port: agentPort(pod) }, "/status", { signal, deadline });
+  if (answer.state === "answered") return readAnswer(answer.value, pod);
+  const own = answer.failures.find(({ error }) => error.reason === names.agentFailedReason);
+  return own ? { state: "unreachable", detail: own.error.message.slice(0, maxTextLength), hasFailed: true } : answer;
+}
+
+/** Most users may not use port-forward, so its failure is worth mentioning only if it reached for the pod. */
+async function explainFailure(
+  pod: ClusterPod,
+  { detail: both, failures }: NoAnswer,
+  mayAsk: (namespace: string) => Promise<boolean>,
+): Promise<AgentFailure> {
+  const proxy = failures.find(({ route }) => route === "proxy");
+  const forward = failures.find(({ route }) => route === "port-forward");
+  if (!proxy || forward?.cause === "unreachable") return { state: "unreachable", detail: both };
+  const detail = proxy.error.message.slice(0, maxTextLength);
+  const port = agentPort(pod);
+  if (proxy.cause === "unreachable") return { state: "unreachable", detail, closedPort: port };
+  if (proxy.cause !== "forbidden") return { state: "unreachable", detail };
+  if (!(await mayAsk(pod.metadata.namespace ?? ""))) return { state: "forbidden", detail };
+  return { state: "unreachable", detail: `${detail}: exclude port ${port} from the mesh's proxy in the pod` };
 }
 
 /**
- * Queries the agent of each injected pod that has not terminated, through the API server, with the caller's permissions
- * (`pods/proxy`). One agent's failure does not affect the others. Keyed by `namespace/pod`.
+ * Queries the agent of each injected pod that has not terminated, with the caller's permissions: through the API
+ * server's proxy (`pods/proxy`), or else through port-forward. One agent's failure does not affect the others. Keyed by
+ * `namespace/pod`.
  */
 export async function observeAgents(
   api: AgentApi,
   pods: readonly ClusterPod[],
   signal: AbortSignal,
+  asker = new PodAsker(api),
 ): Promise<ReadonlyMap<string, AgentAnswer>> {
   const running = pods.filter((pod) => isInjected(pod) && !hasEnded(pod));
-  const asking = { api, mayAsk: rightsToAsk(api, signal), signal };
-  return new Map(
-    await mapConcurrently(
-      running,
-      concurrency,
-      async (pod) => [objectKey(pod), await ask(pod, asking)] as const,
-    ),
-  );
+  const mayAsk = rightsToAsk(api, signal);
+  const ask = async (pod: ClusterPod): Promise<readonly [string, AgentAnswer]> => {
+    const answer = await askForStatus(pod, asker, signal);
+    return [objectKey(pod), answer.state === "failed" ? await explainFailure(pod, answer, mayAsk) : answer];
+  };
+  return new Map(await mapConcurrently(running, concurrency, ask));
 }

@@ -9,8 +9,10 @@ import { chooseInstallation, deployedSettings } from "../cluster/Installation.ts
 import { observe, type Observed } from "../cluster/observe.ts";
 import { observeInstallations } from "../cluster/observeInstallations.ts";
 import type { ClusterApi } from "../cluster/openCluster.ts";
+import type { PodAsker } from "../cluster/PodAsker.ts";
 import { observeDrain } from "../drain/observeDrain.ts";
 import { observeLinks } from "../link/observeLinks.ts";
+import { observeMissingPods, type StatefulSet } from "./causes/missingPods.ts";
 import { CoreSearch } from "./CoreSearch.ts";
 import { keptFields } from "./keptFields.ts";
 import { observeAgents } from "./observeAgents.ts";
@@ -18,12 +20,13 @@ import { observeProvisioning } from "./provisioning.ts";
 import { readRenewal } from "./readRenewal.ts";
 import type { StatusObservation, StellarNode } from "./StatusObservation.ts";
 
-interface StatusQuestion {
+export interface StatusQuestion {
   readonly clock: Pick<Clock, "now" | "sleep">;
   /** Limits the status to this namespace. */
   readonly namespace?: string | undefined;
-  /** A command that refreshes passes the same one each time. */
+  /** A command that refreshes passes the same ones each time. */
   readonly search?: CoreSearch;
+  readonly asker?: PodAsker;
   readonly signal: AbortSignal;
 }
 
@@ -94,6 +97,13 @@ class StatusReader {
     );
   }
 
+  statefulSets(): Promise<Observed<readonly StatefulSet[]>> {
+    return this.all(
+      { apiVersion: "apps/v1", kind: "StatefulSet", ...this.#scope },
+      { keep: keptFields.StatefulSet },
+    );
+  }
+
   copies(name: string): Promise<Observed<readonly ConfigMap[]>> {
     return this.all({ apiVersion: "v1", kind: "ConfigMap", name, ...this.#scope });
   }
@@ -141,6 +151,7 @@ export async function observeStatus(api: ClusterApi, question: StatusQuestion): 
     kind: "EndpointSlice",
     labelSelector: discoverySelector,
   };
+  const statefulSets = await reader.statefulSets();
   const pods = await reader.pods();
   const unlabeledPods = await search.find(api, { namespace, now: clock.now() }, signal);
   const { lease, ...renewal } = await reader.lease(peersLease, peersNamespace);
@@ -167,7 +178,8 @@ export async function observeStatus(api: ClusterApi, question: StatusQuestion): 
     copies: await reader.copies(peersConfigMap),
     pods,
     unlabeledPods,
-    agents: await observeAgents(api, pods.state === "seen" ? pods.value : [], signal),
+    missingPods: await observeMissingPods(api, { statefulSets, namespaces, pods }, signal),
+    agents: await observeAgents(api, pods.state === "seen" ? pods.value : [], signal, question.asker),
     links: await observeLinks(api, installation, signal),
     provisioning: await observeProvisioning(api, installation, signal),
     drain: await observeDrain(api, pods.state === "seen" ? pods.value : [], signal),

@@ -1,3 +1,4 @@
+import { unknownNetwork } from "../../lib/contract/networks.ts";
 import { countQuorumSet } from "../../lib/contract/status/Quorum.ts";
 import {
   type AbleReason,
@@ -57,4 +58,38 @@ export function describeQuorum({ core, quorum }: Pick<AgentReport, "core" | "quo
   const { agree, failAt = 0 } = quorum;
   const spare = failAt > 0 ? `, can lose ${failAt === 1 ? "none" : failAt - 1}` : "";
   return `${agree} of ${countQuorumSet(quorum)} agree${spare}`;
+}
+
+/** A network's name in the list. It has none until a Core has answered, and a static peer may never have one. */
+export function describeNetworkName(network: string): string {
+  return network === unknownNetwork ? "unnamed" : network;
+}
+
+const maxNamed = 5;
+
+/** `a, b, c, d, e and 2 more`. */
+export function listSome(names: readonly string[]): string {
+  const more = names.length - maxNamed;
+  return names.slice(0, maxNamed).join(", ") + (more > 0 ? ` and ${more} more` : "");
+}
+
+export function countCores(count: number): string {
+  return `${count} ${count === 1 ? "Core" : "Cores"}`;
+}
+
+/** `2026-01-31 12:00:00 UTC`, from milliseconds since 1970. */
+export function describeTime(milliseconds: number): string {
+  const time = new Date(milliseconds);
+  if (Number.isNaN(time.getTime())) return "an unknown time";
+  return time.toISOString().replace("T", " ").replace(/\..*/, " UTC");
+}
+
+/** A time, and how long ago that was unless the two clocks disagree. */
+export function describeSince(milliseconds: number, now: number): string {
+  const seconds = Math.round((now - milliseconds) / 1_000);
+  if (seconds <= 0) return describeTime(milliseconds);
+  const minutes = Math.floor(seconds / 60);
+  const ago =
+    seconds < 120 ? `${seconds} s` : minutes < 120 ? `${minutes} min` : `${Math.floor(minutes / 60)} h`;
+  return `${describeTime(milliseconds)}, ${ago} ago`;
 }

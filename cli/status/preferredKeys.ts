@@ -72,7 +72,7 @@ export function renderPreferredKeys({ network, line, validators }: PreferredKeys
       .map(({ name }) => name)
       .join(", ");
   return [
-    `# For each Core on ${network}, above the first [section] of its configuration. The keys of ${names(true)}:`,
+    `# For each Core on ${network || "this network"}, above the first [section] of its configuration. The keys of ${names(true)}:`,
     line,
     ...(names(false) === ""
       ? []

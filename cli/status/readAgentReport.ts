@@ -83,6 +83,11 @@ export interface AgentReport extends DeprecatedAgentFields, ReportedPeering {
   readonly lastError?: string;
 }
 
+/** True for a healthy Core, and for one that looks healthy to an agent that has yet to see its next ledger. */
+export function isClosing({ reason, verdict }: ReportedCore): boolean {
+  return verdict === "healthy" || reason === "proving";
+}
+
 const maxListLength = 10_000;
 
 function optional<K extends string>(key: K, value: unknown): Partial<Record<K, string>> {

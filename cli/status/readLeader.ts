@@ -1,5 +1,6 @@
 import { formatLeaseHolder } from "../../lib/contract/leaseHolder.ts";
-import { isInjected } from "../cluster/podContainers.ts";
+import { seenItems } from "../cluster/observe.ts";
+import { isAgentJustUpgraded, isInjected } from "../cluster/podContainers.ts";
 import { type Finding, notVisible } from "../Finding.ts";
 import { readRenewal } from "./readRenewal.ts";
 import type { LeaderStatus } from "./Status.ts";
@@ -23,6 +24,14 @@ function finding(observation: StatusObservation, isSilent: boolean, detail: stri
   };
 }
 
+/** A leader that is upgraded releases the Lease, and the next one takes a few seconds to acquire it. */
+function vacancy(observation: StatusObservation): Finding {
+  const found = finding(observation, false, "has no holder");
+  const isHandover = seenItems(observation.pods).some((pod) => isAgentJustUpgraded(pod, observation.now));
+  const action = "an agent has just been upgraded: try again in a few seconds";
+  return isHandover ? { ...found, severity: "note", action } : found;
+}
+
 function describeRenewal(secondsAgo: number): string {
   if (Number.isNaN(secondsAgo)) return "never";
   return secondsAgo > 0
@@ -44,7 +53,7 @@ export function readLeader(observation: StatusObservation): ReadLeader {
     epoch: leaseTransitions ?? 0,
     ...(isTimeKnown && { secondsSinceRenewal: Math.max(0, secondsAgo) }),
   };
-  if (holder === "") return { leader, findings: [finding(observation, false, "has no holder")] };
+  if (holder === "") return { leader, findings: [vacancy(observation)] };
   if (isRecent || isLeaseRenewed) return { leader, findings: [] };
   const detail = `was last renewed ${describeRenewal(secondsAgo)} by ${holder}`;
   return { leader, findings: [finding(observation, true, detail)] };

@@ -49,9 +49,9 @@ function causeOf({
   return code && { code, reason };
 }
 
-/** Whether a finding here names the cause for each planned peer that Core lacks. */
-export function isEveryMissingRefused({ peers }: AgentReport): boolean {
-  return peers.every((peer) => !peer.planned || peer.state === "connected" || causeOf(peer) !== undefined);
+/** Whether a finding here says why Core lacks this peer. */
+export function isRefused(peer: ReportedPeer): boolean {
+  return causeOf(peer) !== undefined;
 }
 
 function findingOf(pod: string, peer: ReportedPeer): Finding | undefined {

@@ -2,7 +2,13 @@ import { describeLink } from "../link/observeLinks.ts";
 import { renderFindings } from "../renderFindings.ts";
 import type { Verdict } from "../Verdict.ts";
 import { visibleLine } from "../visibleText.ts";
-import { describeCore, describeProgress, describeQuorum, describeSource } from "./plainWords.ts";
+import {
+  describeCore,
+  describeNetworkName,
+  describeProgress,
+  describeQuorum,
+  describeSource,
+} from "./plainWords.ts";
 import { renderPreferredKeys } from "./preferredKeys.ts";
 import { fixedByKeys } from "./refusalFindings.ts";
 import type { AgentStatus, ListStatus, NamespaceStatus, Status, StatusPart } from "./Status.ts";
@@ -28,7 +34,9 @@ function absence({ unknown }: Status, part: StatusPart, none = "none"): string {
 
 function describePeers({ networks, peers }: ListStatus): string {
   if (peers === 0) return "no peers yet";
-  const counts = Object.entries(networks).map(([network, count]) => `${network} ${count}`);
+  const counts = Object.entries(networks).map(
+    ([network, count]) => `${describeNetworkName(network)} ${count}`,
+  );
   return `${peers} ${peers === 1 ? "peer" : "peers"} (${counts.join(", ")})`;
 }
 
@@ -157,7 +165,7 @@ export function renderStatus(status: Status, { wide = false, problems = false }:
   const troubled = new Set(
     findings
       .filter(({ code }) => code !== "agent-outdated" && code !== "drop-peers-unset")
-      .map(({ pod }) => pod),
+      .flatMap(({ affects = [], pod }) => [pod, ...affects]),
   );
   const agents = status.agents.filter(({ pod }) => !problems || troubled.has(pod));
   const namespaces = status.namespaces.filter((namespace) => !problems || !isWell(namespace));

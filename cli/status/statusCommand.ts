@@ -3,6 +3,7 @@ import { ApiError } from "../../lib/kube/ApiError.ts";
 import { systemClock } from "../../lib/runtime/Clock.ts";
 import { exitCodes } from "../../lib/runtime/exitCodes.ts";
 import { type Cluster, clusterHelp, clusterOptions, openCluster } from "../cluster/openCluster.ts";
+import { PodAsker } from "../cluster/PodAsker.ts";
 import { SignInError } from "../cluster/SignInError.ts";
 import type { Command } from "../Command.ts";
 import { CommandError } from "../CommandError.ts";
@@ -18,6 +19,7 @@ import { visibleLine } from "../visibleText.ts";
 import { assessStatus } from "./assessStatus.ts";
 import { CoreSearch } from "./CoreSearch.ts";
 import { observeStatus } from "./observeStatus.ts";
+import { describeTime } from "./plainWords.ts";
 import { renderStatus } from "./renderStatus.ts";
 import type { StatusObservation } from "./StatusObservation.ts";
 
@@ -39,7 +41,8 @@ ${clusterHelp}
 If a Core refuses a validator, and always with -o, the output has the line PREFERRED_PEER_KEYS with the fleet's keys,
 ready to paste into Core's configuration.
 
-This changes nothing. It queries agents through the API server, with your own permissions. The chart's ClusterRole
+This changes nothing. It queries agents through the API server, with your own permissions, or through
+port-forward where the server can't reach them. The chart's ClusterRole
 RELEASE-viewer grants all required permissions.
 
 Exit codes: 0 all is well, 1 something is wrong (a problem or a warning), 3 nothing wrong was found, but some data
@@ -107,10 +110,6 @@ async function watch(show: (signal: AbortSignal) => Promise<number>, terminal: T
   return code;
 }
 
-function describeTime(milliseconds: number): string {
-  return new Date(milliseconds).toISOString().replace("T", " ").replace(/\..*/, " UTC");
-}
-
 function readOptions(args: readonly string[]) {
   const { values, positionals } = parseOptions(args, options);
   if (positionals.length > 0)
@@ -136,8 +135,9 @@ async function run(args: readonly string[], terminal: Terminal): Promise<number>
   } = readOptions(args);
   const { api, names } = openCluster(choice, terminal);
   const search = new CoreSearch();
+  const asker = new PodAsker(api);
   const show = async (signal: AbortSignal): Promise<number> => {
-    const observation = await observeStatus(api, { clock: systemClock, namespace, search, signal });
+    const observation = await observeStatus(api, { clock: systemClock, namespace, search, asker, signal });
     const status = assessStatus(observation);
     await write({ graph, report }, observation, names);
     const data = renderData(status, format, watching);

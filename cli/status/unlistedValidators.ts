@@ -5,6 +5,7 @@ import { unlistedPods } from "../../webhook/provision/survey/unlistedPods.ts";
 import { seenItems } from "../cluster/observe.ts";
 import { nextSteps } from "../explain/nextSteps.ts";
 import { type Finding, notVisible } from "../Finding.ts";
+import { missingPodFindings } from "./causes/missingPods.ts";
 import { labelsOfNamespace } from "./labelFindings.ts";
 import type { ReportedOmission, ReportedReason } from "./readPeering.ts";
 import type { StatusObservation, StellarNode } from "./StatusObservation.ts";
@@ -167,6 +168,7 @@ export function unlistedValidators(
       .filter(({ cluster }) => cluster === undefined)
       .map(({ namespace, name }) => `${namespace}/${name}`),
     ...pods.map(objectKey),
+    ...missingPodFindings(observation.missingPods).flatMap(({ pod }) => pod ?? []),
   ]);
   const nodes = (discoverySource === "endpointslices" ? [] : active).filter(
     ({ metadata: { namespace, name = "" } }) =>

@@ -149,7 +149,7 @@ describe("the command line in the demo's cluster", () => {
     await suspend("gamma", true);
     await statusShows(/quorum-at-risk[^]*(healthy +3 of 4 agree, can lose none +2 of 2[^]*){3}exit 1$/);
     await suspend("delta", true);
-    await statusShows(/core-not-healthy[^]*((not closing ledgers|not synced) +- +1 of 1[^]*){2}exit 1$/);
+    await statusShows(/network-stopped[^]*((not closing ledgers|not synced) +- +1 of 1[^]*){2}exit 1$/);
     await Promise.all([suspend("gamma", false), suspend("delta", false)]);
     await statusShows(allWell);
   });

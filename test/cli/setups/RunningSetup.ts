@@ -2,12 +2,14 @@ import assert from "node:assert/strict";
 import { Registry } from "prom-client";
 import { Agent } from "../../../agent/Agent.ts";
 import { parseAgentSettings } from "../../../agent/agentSettings.ts";
+import type { PeerProbe } from "../../../agent/core/PeerProbe.ts";
 import { AgentMetrics } from "../../../agent/status/AgentMetrics.ts";
 import type { ClusterApi } from "../../../cli/cluster/openCluster.ts";
 import { assessStatus } from "../../../cli/status/assessStatus.ts";
 import { observeStatus } from "../../../cli/status/observeStatus.ts";
 import type { Status } from "../../../cli/status/Status.ts";
 import { names } from "../../../lib/contract/names.ts";
+import { ApiError } from "../../../lib/kube/ApiError.ts";
 import type { KubeApi } from "../../../lib/kube/KubeApi.ts";
 import { type ClusterPod, type KubeObject, objectKey, type Service } from "../../../lib/kube/KubeObject.ts";
 import type { Clock } from "../../../lib/runtime/Clock.ts";
@@ -48,8 +50,13 @@ const noFiles = { read: () => Promise.resolve(undefined), watch: () => ({ close:
  */
 export class RunningSetup {
   readonly #site: Site;
-  readonly #settings: WebhookSettings;
-  readonly #network = new FakeNetwork({ quorum: 0 });
+  #created = 0;
+  #settings: WebhookSettings;
+  /** The ways to the agents that fail, and how. */
+  readonly closed: { proxy?: ApiError; portForward?: ApiError } = {};
+  readonly network = new FakeNetwork({ quorum: () => this.#setup?.quorum ?? 0 });
+  #setup: Setup | undefined;
+  readonly #agentEndings = new Map<string, AbortController>();
   readonly #cores = new Map<string, CoreModel>();
   readonly #httpPorts = new Map<CoreModel, number>();
   readonly #agents = new Map<string, Agent>();
@@ -66,7 +73,9 @@ export class RunningSetup {
   }
 
   /** Applies the manifests and starts the provisioner and the Cores. */
-  async apply({ cores, objects }: Setup): Promise<void> {
+  async apply(setup: Setup): Promise<void> {
+    this.#setup = setup;
+    const { cores, objects } = setup;
     const { api, clock, webhookApi } = this.#site;
     const namespaces = new Map(
       objects
@@ -103,13 +112,61 @@ export class RunningSetup {
     this.#run(this.#provisioner.lead(this.#ending.signal));
   }
 
-  /** Starts the agent of each injected pod, with the environment that injection gave it. */
+  /** The Core of `namespace/pod`. */
+  coreOf(pod: string): CoreModel {
+    return this.#cores.get(pod) ?? assert.fail(`${pod} has no Core`);
+  }
+
+  stopAgent(pod: string): void {
+    this.#agentEndings.get(pod)?.abort();
+    this.#agents.delete(pod);
+  }
+
+  /** Reports the states of a pod's containers, as its kubelet does. */
+  async setContainers(key: string, containerStatuses: readonly object[]): Promise<void> {
+    const pod = this.#pods.find((one) => objectKey(one) === key) ?? assert.fail(`no pod ${key}`);
+    await this.#site.setStatus(pod, { ...pod.status, containerStatuses });
+  }
+
+  /** Deletes a pod, and ends its Core and its agent. */
+  async deletePod(key: string): Promise<void> {
+    const index = this.#pods.findIndex((one) => objectKey(one) === key);
+    const [namespace = "", name = ""] = key.split("/");
+    this.#pods.splice(index, 1);
+    this.stopAgent(key);
+    this.coreOf(key).stop();
+    await this.#site.api.delete({ apiVersion: "v1", kind: "Pod", namespace, name }, this.#call);
+    await this.syncSlices();
+  }
+
+  /** Creates a deleted pod again from its manifest, with a new address. Its Core keeps its database. */
+  async recreatePod(
+    key: string,
+    changes: { settings?: object; core?: Partial<CoreFacts> } = {},
+  ): Promise<void> {
+    const { cores, objects = [] } = this.#setup ?? {};
+    const pod = objects.flatMap(podsOf).find((one) => objectKey(one) === key) ?? assert.fail(`no pod ${key}`);
+    const namespace = objects.find(
+      ({ kind, metadata }) => kind === "Namespace" && metadata.name === pod.metadata.namespace,
+    );
+    const facts = cores?.get(key);
+    this.#settings = parseWebhookSettings(
+      { ...this.#site.environment, ...changes.settings },
+      this.#site.version,
+    );
+    this.network.remove(this.coreOf(key));
+    await this.#createPod(pod, namespace?.metadata.labels ?? {}, facts && { ...facts, ...changes.core });
+    await this.syncSlices();
+    await this.startAgents();
+  }
+
+  /** Starts each agent that does not run, with the environment that injection gave it. */
   async startAgents(): Promise<void> {
     for (const [index, pod] of this.#pods.entries()) {
       const containers = [...(pod.spec?.containers ?? []), ...(pod.spec?.initContainers ?? [])];
       const { env } = containers.find(({ name }) => name === names.container) ?? {};
       const core = this.#cores.get(objectKey(pod));
-      if (!env || !core) continue;
+      if (!env || !core || this.#agents.has(objectKey(pod))) continue;
       const { name, namespace, uid } = pod.metadata;
       const fields: Readonly<Record<string, string | undefined>> = {
         "metadata.name": name,
@@ -129,7 +186,7 @@ export class RunningSetup {
         core: new ModelCoreApi(
           isReached ? core : this.#core(`stopped ${name}`, `192.0.2.${index + 1}:1`, "none"),
         ),
-        probe: new ModelProbe(this.#network, core),
+        probe: this.#probeOf(core),
         directoryAccess: noFiles,
         clock: this.#site.clock,
         random: new SeededRandom(index + 1),
@@ -139,7 +196,10 @@ export class RunningSetup {
         onNetwork: () => undefined,
       });
       this.#agents.set(objectKey(pod), agent);
-      this.#run(agent.run(this.#ending.signal));
+      const ending = new AbortController();
+      this.#agentEndings.set(objectKey(pod), ending);
+      const signal = AbortSignal.any([ending.signal, this.#ending.signal]);
+      this.#run(agent.run(signal), signal);
     }
   }
 
@@ -167,7 +227,7 @@ export class RunningSetup {
   /** The connected pairs of pods, as `a/x b/y`, sorted. */
   connections(): readonly string[] {
     const pairs = [...this.#cores].flatMap(([pod, core]) =>
-      this.#network
+      this.network
         .connectionsOf(core)
         .map(({ other }) => other.options.name)
         .filter((other) => this.#cores.has(other) && pod < other)
@@ -179,12 +239,18 @@ export class RunningSetup {
   /** What `status` and `check` find. */
   async check(namespace?: string): Promise<Status> {
     const { api, clock } = this.#site;
-    const proxyPod: ClusterApi["proxyPod"] = (pod, path) => {
-      const agent = this.#agents.get(`${pod.namespace}/${pod.name}`);
-      const answer = path === "/provisioning" ? this.#provisioner?.errors() : agent?.status();
-      return Promise.resolve(JSON.parse(JSON.stringify(answer ?? {})));
-    };
-    const cluster = { get: api.get.bind(api), list: api.list.bind(api), proxyPod } as ClusterApi;
+    const through =
+      (way: "proxy" | "portForward"): ClusterApi["proxyPod"] =>
+      async (pod, path) => {
+        const agent = this.#agents.get(`${pod.namespace}/${pod.name}`);
+        const answer = path === "/provisioning" ? (this.#provisioner?.errors() ?? []) : agent?.status();
+        if (this.closed[way]) throw this.closed[way];
+        if (!answer)
+          throw new ApiError({ status: 503, reason: "ServiceUnavailable", message: "connection refused" });
+        return JSON.parse(JSON.stringify(answer)) as unknown;
+      };
+    const ways = { proxyPod: through("proxy"), forwardPod: through("portForward") };
+    const cluster = { get: api.get.bind(api), list: api.list.bind(api), ...ways } as ClusterApi;
     return assessStatus(await observeStatus(cluster, { clock, namespace, ...this.#call }));
   }
 
@@ -193,10 +259,22 @@ export class RunningSetup {
     await Promise.all(this.#loops);
   }
 
-  #run(loop: Promise<unknown>): void {
+  /** A cut also stops the agent's own connections to other pods. */
+  #probeOf(core: CoreModel): PeerProbe {
+    const probe = new ModelProbe(this.network, core);
+    return {
+      resolve: (host) => probe.resolve(host),
+      identify: (address, ...rest) =>
+        address.startsWith("127.") || this.network.coreAt(core.address)
+          ? probe.identify(address, ...rest)
+          : Promise.reject(new Error(`connect ETIMEDOUT ${address}`)),
+    };
+  }
+
+  #run(loop: Promise<unknown>, signal = this.#ending.signal): void {
     this.#loops.push(
       loop.catch((error: unknown) => {
-        if (!this.#ending.signal.aborted) throw error;
+        if (!signal.aborted) throw error;
       }),
     );
   }
@@ -209,7 +287,7 @@ export class RunningSetup {
   ): CoreModel {
     return new CoreModel({
       clock: this.#site.clock,
-      network: this.#network,
+      network: this.network,
       name,
       address,
       passphrase,
@@ -230,7 +308,7 @@ export class RunningSetup {
       namespace,
     });
     const created = await api.create(patchPod(pod, decision) as ClusterPod, this.#call);
-    const host = this.#pods.length + 1;
+    const host = (this.#created += 1);
     const ip = `10.0.0.${host}`;
     const status = { phase: "Running", podIP: ip, podIPs: [{ ip }] };
     await setStatus(created, status);
@@ -238,14 +316,18 @@ export class RunningSetup {
     if (!facts) return;
     const { httpPort, peerPort, passphrase, front, ...more } = facts;
     const address = `${ip}:${peerPort}`;
+    const former = this.#cores.get(objectKey(pod));
     const core = this.#core(objectKey(pod), front ?? address, passphrase, {
       ...(front && { callsFrom: address }),
+      ...(former?.passphrase === passphrase && { database: former.database }),
       ...more,
     });
-    const outside = this.#core(`outside-${host}`, `198.51.100.${host}:11625`, passphrase);
     this.#cores.set(objectKey(pod), core);
     this.#httpPorts.set(core, httpPort);
-    for (const one of [core, outside]) one.start();
-    this.#network.connect(core, outside.options.address);
+    core.start();
+    if (this.#setup?.quorum !== undefined) return;
+    const outside = this.#core(`outside-${host}`, `198.51.100.${host}:11625`, passphrase);
+    outside.start();
+    this.network.connect(core, outside.options.address);
   }
 }

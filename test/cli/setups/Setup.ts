@@ -27,6 +27,8 @@ export interface Setup {
   readonly objects: readonly KubeObject[];
   /** By `namespace/pod`. */
   readonly cores: ReadonlyMap<string, CoreFacts>;
+  /** How many Cores must agree. With it, they have no peer outside the cluster; without, each closes ledgers alone. */
+  readonly quorum?: number;
   /** The chart's values, as the webhook's environment. */
   readonly environment?: Readonly<Record<string, string>>;
 }

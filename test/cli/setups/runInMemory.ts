@@ -23,10 +23,20 @@ export function describeFindings({ findings }: Pick<Status, "findings">): string
     .join("\n");
 }
 
-/** Runs a setup on the in-memory API server for some virtual seconds, then checks it. */
+export interface InMemory {
+  readonly running: RunningSetup;
+  readonly clock: VirtualClock;
+  readonly api: MemoryApi;
+}
+
+/** Runs a setup on the in-memory API server for some virtual seconds, plays `next`, then checks it. */
 export async function runInMemory(
   setup: Setup,
-  { seconds = 45, forAgents = (api: KubeApi): KubeApi => api } = {},
+  {
+    seconds = 45,
+    forAgents = (api: KubeApi): KubeApi => api,
+    next = async (_: InMemory): Promise<void> => undefined,
+  } = {},
 ): Promise<Outcome> {
   const clock = new VirtualClock();
   const call = { signal: new AbortController().signal };
@@ -57,6 +67,7 @@ export async function runInMemory(
     await running.syncSlices();
     await running.startAgents();
     await clock.advance((seconds - 3) * 1_000);
+    await next({ running, clock, api });
     const status = await running.check();
     return { connections: running.connections(), status, said: describeFindings(status) };
   } finally {

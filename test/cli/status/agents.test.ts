@@ -116,10 +116,14 @@ describe("an agent's own words", () => {
   });
 });
 
+const forwardPod = () =>
+  Promise.reject(new ApiError({ status: 403, reason: "Forbidden", message: "no port-forward" }));
+
 describe("agents are asked", () => {
   test("through the API server, at their own port also on the node's network, one that is silent keeps nobody up, and one that has ended is left alone", async () => {
     const asked: string[] = [];
     const api = {
+      forwardPod,
       proxyPod: ({ name, port }: { name: string; port: number }, path: string) => {
         asked.push(`${name}:${port}${path}`);
         if (name === "beta-0")
@@ -181,6 +185,7 @@ test("an agent that a mesh's proxy hides is unreachable, and not a matter of the
   const rights: unknown[] = [];
   const readStatus = async (isAllowed: boolean) => {
     const api = {
+      forwardPod,
       proxyPod: () => Promise.reject(refusal),
       may: (right: unknown) => Promise.resolve(rights.push(right) > 0 && isAllowed),
     } as unknown as ClusterApi;
@@ -199,6 +204,7 @@ test("an agent that a mesh's proxy hides is unreachable, and not a matter of the
 test("agents that can't be asked are no failure of the rest, even if nothing is known of the user's rights", async () => {
   const refusal = new ApiError({ status: 403, reason: "Forbidden", message: "no" });
   const api = {
+    forwardPod,
     proxyPod: ({ name }: { name: string }) =>
       name === "alpha-0" ? Promise.reject(refusal) : Promise.resolve({ version: "1" }),
     may: () => Promise.reject(new ApiError({ status: 503, reason: "ServiceUnavailable", message: "later" })),

@@ -1,0 +1,114 @@
+/** Reports what follows from a cause under that cause, so that one dead validator is one finding. */
+import { annotations } from "../../../lib/contract/names.ts";
+import { agentVariables } from "../../../lib/contract/settings/agentVariables.ts";
+import { agentVariable } from "../../cluster/podContainers.ts";
+import type { Finding } from "../../Finding.ts";
+import type { FindingCode } from "../../findingCodes.ts";
+import { countCores, listSome } from "../plainWords.ts";
+import { isRefused } from "../refusalFindings.ts";
+import type { StatusObservation } from "../StatusObservation.ts";
+import { peerPortStep } from "./coreCauses.ts";
+import { type Cores, type Lack, namespaceOf } from "./Cores.ts";
+import { quorumFinding, type QuorumRisk, quorumRisks } from "./quorumRisks.ts";
+import { stoppedNetworks } from "./stoppedNetworks.ts";
+
+/** The findings that say why a validator takes no part in its network. */
+const causeCodes: ReadonlySet<FindingCode> = new Set([
+  "validator-missing",
+  "pod-unschedulable",
+  "image-not-pulled",
+  "core-not-running",
+  "core-not-answering",
+  "passphrase-differs",
+  "validator-unreachable",
+]);
+
+/** Each pod's first cause. A Core that is booting, or that the agent can't use, has no better one than its health. */
+function causesIn(findings: readonly Finding[], { reports }: Cores): ReadonlyMap<string, Finding> {
+  const isWaiting = ({ code, pod = "" }: Finding): boolean =>
+    code === "core-not-healthy" && reports.get(pod)?.core.verdict === "waiting";
+  const causes = [...findings.filter(({ code }) => causeCodes.has(code)), ...findings.filter(isWaiting)];
+  return new Map(causes.toReversed().flatMap((cause) => (cause.pod ? [[cause.pod, cause] as const] : [])));
+}
+
+function connectStep(pod: string, lacks: readonly Lack[], { pods }: Cores): string {
+  if (lacks.every(({ peer }) => isRefused(peer)))
+    return "these peers answer but are refused; another finding for this pod says why";
+  const live = pods.get(pod);
+  if (live && agentVariable(live, agentVariables.reload.variable) === "off")
+    return `its agent only reports: set the annotation ${annotations.reload}, or the chart's agent.reload, to auto, then run kubectl stellar-peers rollout --restart`;
+  return `see that these Cores run; ${peerPortStep}: kubectl -n ${namespaceOf(pod)} get networkpolicies`;
+}
+
+function unconnectedFinding(pod: string, lacks: readonly Lack[], cores: Cores): Finding {
+  const planned = cores.reports.get(pod)?.peers.filter((peer) => peer.planned) ?? [];
+  const connected = planned.filter(({ state }) => state === "connected").length;
+  const names = lacks.map(({ peer: { peerString }, target }) =>
+    target === peerString ? target : `${target} at ${peerString}`,
+  );
+  return {
+    severity: "warning",
+    code: "peers-unconnected",
+    detail: `${pod}: ${connected} of ${planned.length} planned peers are connected; missing: ${listSome(names)}`,
+    pod,
+    action: connectStep(pod, lacks, cores),
+  };
+}
+
+function withEffects(cause: Finding, lacks: readonly Lack[], risks: readonly QuorumRisk[]): Finding {
+  const lacking = new Set(lacks.map(({ pod }) => pod));
+  const endangered = new Set(risks.flatMap(({ pods }) => pods));
+  const affects = [...new Set([...lacking, ...endangered])].toSorted();
+  if (affects.length === 0) return cause;
+  const effects = [
+    ...(lacking.size > 0 ? [`it is missing as a peer of ${countCores(lacking.size)}`] : []),
+    ...(endangered.size > 0 ? [`one more failure would stop ${countCores(endangered.size)}`] : []),
+  ];
+  return { ...cause, affects, effects };
+}
+
+/**
+ * Adds the findings about connections, quorums and stopped networks, except where another finding is their cause: that
+ * one then names them as its `effects`. Removes `core-not-healthy` where a cause explains it. Stopped networks come
+ * first.
+ */
+export function foldConsequences(
+  findings: readonly Finding[],
+  observation: StatusObservation,
+  cores: Cores,
+): readonly Finding[] {
+  const causes = causesIn(findings, cores);
+  const down = new Set(causes.keys());
+  const stopped = stoppedNetworks(observation, cores, down);
+  const stuck = new Set(stopped.flatMap(({ affects = [] }) => affects));
+  const risks = quorumRisks(cores, down);
+  const isExplained = ({ missing }: QuorumRisk): boolean =>
+    missing.length > 0 && missing.every((pod) => down.has(pod));
+  const lacks = cores.lacks.filter(({ pod }) => !down.has(pod));
+  const lacksOf = Map.groupBy(lacks, ({ target }) => target);
+  const unexplained = Map.groupBy(
+    lacks.filter(({ target }) => !down.has(target)),
+    ({ pod }) => pod,
+  );
+  const isLeftAlone = (pod: string): boolean =>
+    cores.reports.get(pod)?.core.reason === "isolated" &&
+    !unexplained.has(pod) &&
+    lacks.some((lack) => lack.pod === pod);
+  const kept = findings.flatMap((finding): readonly Finding[] => {
+    const { code, pod = "" } = finding;
+    if (causes.get(pod) === finding) {
+      const own = risks.filter((risk) => isExplained(risk) && risk.missing.includes(pod));
+      return [withEffects(finding, lacksOf.get(pod) ?? [], own)];
+    }
+    if (code === "no-peers-planned" && causes.get(pod)?.code === "passphrase-differs") return [];
+    return code === "core-not-healthy" && (down.has(pod) || stuck.has(pod) || isLeftAlone(pod))
+      ? []
+      : [finding];
+  });
+  return [
+    ...stopped,
+    ...kept,
+    ...[...unexplained].map(([pod, own]) => unconnectedFinding(pod, own, cores)),
+    ...risks.filter((risk) => !isExplained(risk)).map(quorumFinding),
+  ];
+}

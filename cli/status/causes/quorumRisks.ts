@@ -1,0 +1,55 @@
+import { countQuorumSet, isAtRisk } from "../../../lib/contract/status/Quorum.ts";
+import type { Finding } from "../../Finding.ts";
+import { listSome } from "../plainWords.ts";
+import type { Cores } from "./Cores.ts";
+import { findAbsent, type Group } from "./findAbsent.ts";
+
+/** Healthy Cores that one more failure would stop, and that lack the same validators. */
+export interface QuorumRisk {
+  readonly pods: readonly string[];
+  readonly agree: number;
+  readonly size: number;
+  readonly missing: readonly string[];
+}
+
+function riskOf(group: Group, cores: Cores, down: ReadonlySet<string>): QuorumRisk {
+  const quorum = group[0]?.[1].quorum ?? {};
+  const { agree = 0 } = quorum;
+  const size = countQuorumSet(quorum);
+  const missing = agree === size ? [] : findAbsent(group, cores, down).missing;
+  return { pods: group.map(([pod]) => pod), agree, size, missing };
+}
+
+export function quorumRisks(cores: Cores, down: ReadonlySet<string>): readonly QuorumRisk[] {
+  const atRisk = [...cores.reports].filter(
+    ([, { core, quorum }]) => core.verdict === "healthy" && quorum && isAtRisk(quorum),
+  );
+  const groups = Map.groupBy(atRisk, ([, { coreNetwork, quorum = {}, trust }]) =>
+    JSON.stringify([coreNetwork, quorum.agree, countQuorumSet(quorum), trust?.missing.toSorted()]),
+  );
+  return [...groups.values()].map((group) => riskOf(group, cores, down));
+}
+
+/** A warning, or a note if nobody is missing: then the quorum set itself tolerates no failure. */
+export function quorumFinding({ agree, missing, pods, size }: QuorumRisk): Finding {
+  const [first = "", ...others] = pods;
+  const about = {
+    code: "quorum-at-risk",
+    ...(others.length === 0 ? { pod: first } : { affects: pods }),
+  } as const;
+  const set = `${size} validators of ${others.length === 0 ? "its" : "their"} quorum set agree`;
+  if (agree === size)
+    return {
+      severity: "note",
+      ...about,
+      detail: `${listSome(pods)}: all ${set}, and each of them is needed`,
+    };
+  const detail = `${listSome(pods)}: ${agree} of ${set}`;
+  if (missing.length > 0) {
+    const action = "bring back the missing validators, and restart no other until then";
+    return { severity: "warning", ...about, detail: `${detail}; missing: ${listSome(missing)}`, action };
+  }
+  const [namespace, name] = first.split("/");
+  const action = `Core's /quorum names the others: kubectl port-forward ${name} -n ${namespace} 11626`;
+  return { severity: "warning", ...about, detail, action };
+}

@@ -1,0 +1,258 @@
+import assert from "node:assert/strict";
+import { describe, it } from "node:test";
+import { parseAllDocuments } from "yaml";
+import { withPeering } from "../../../cli/explain/withPeering.ts";
+import type { Explanation } from "../../../cli/explain/renderExplanation.ts";
+import { renderStatus } from "../../../cli/status/renderStatus.ts";
+import type { Status } from "../../../cli/status/Status.ts";
+import { verdictCodes } from "../../../cli/Verdict.ts";
+import { ApiError } from "../../../lib/kube/ApiError.ts";
+import type { ClusterPod, KubeObject } from "../../../lib/kube/KubeObject.ts";
+import { neverAborted } from "../../lab/neverAborted.ts";
+import { describeFindings, type InMemory, runInMemory } from "./runInMemory.ts";
+import { setupOf, withCores } from "./Setup.ts";
+
+const objects = parseAllDocuments(`
+{ apiVersion: v1, kind: Namespace, metadata: { name: v, labels: { peer-discovery.stellar.org/injection: enabled } } }
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata: { name: core, namespace: v }
+spec:
+  replicas: 4
+  selector: { matchLabels: { app: core } }
+  template:
+    metadata:
+      labels: { app: core, stellar.org/node-type: Validator, stellar-network: trial }
+      annotations: { test/core-passphrase: trial }
+    spec: { containers: [{ name: core, image: stellar/stellar-core, resources: { requests: { memory: 1Gi } } }] }
+`).map((document) => document.toJS() as KubeObject);
+
+const keyOf = (pod: string): string => `G${"ABCD".charAt(Number(pod.at(-1))).repeat(55)}`;
+
+/** Four validators that need three. */
+const fleet = { ...withCores(setupOf(objects), (pod) => ({ key: keyOf(pod) })), quorum: 3 };
+
+const call = { signal: neverAborted };
+
+const victim = "v/core-3";
+
+const crashLoop = { waiting: { reason: "CrashLoopBackOff" } };
+
+async function crash({ running }: InMemory, pod: string): Promise<void> {
+  running.coreOf(pod).stop();
+  const lastState = { terminated: { reason: "Error", exitCode: 134 } };
+  await running.setContainers(pod, [{ name: "core", state: crashLoop, lastState, restartCount: 3 }]);
+}
+
+async function recover({ running }: InMemory, pod: string): Promise<void> {
+  running.coreOf(pod).start();
+  await running.setContainers(pod, [{ name: "core", state: { running: {} } }]);
+}
+
+async function replace({ running }: InMemory, pod: string, changes = {}): Promise<void> {
+  await running.deletePod(pod);
+  await running.recreatePod(pod, changes);
+}
+
+const statefulSet = { apiVersion: "apps/v1", kind: "StatefulSet", namespace: "v", name: "core" };
+
+/** What the StatefulSet controller of Kubernetes 1.37 leaves when a quota refuses its pod. */
+async function refusePod({ api, running }: InMemory): Promise<void> {
+  await running.deletePod(victim);
+  const { metadata } = await api.create(objects[1] as KubeObject, call);
+  await api.setStatus(statefulSet, { replicas: 3, observedGeneration: 1 }, call);
+  const event = {
+    apiVersion: "v1",
+    kind: "Event",
+    metadata: { namespace: "v", name: "core.1" },
+    involvedObject: { ...statefulSet, uid: metadata.uid },
+    type: "Warning",
+    reason: "FailedCreate",
+    message: 'pods "core-3" is forbidden: exceeded quota: pods',
+  };
+  await api.create(event, call);
+}
+
+async function closeProxy({ running }: InMemory): Promise<void> {
+  running.closed.proxy = new ApiError({ status: 503, reason: "ServiceUnavailable", message: "i/o timeout" });
+  for (const index of [0, 1, 2, 3])
+    await running.setContainers(`v/core-${index}`, [{ name: "peer-agent", state: { running: {} } }]);
+}
+
+interface Fault {
+  readonly title: string;
+  readonly cause: (scene: InMemory) => unknown;
+  /** The code of each problem and warning. */
+  readonly codes: readonly string[];
+  /** The first finding, as `detail => action`. */
+  readonly first: RegExp;
+  /** Does what the finding says. It takes names and values from `action`. */
+  readonly cure: (scene: InMemory, action: string) => unknown;
+}
+
+const faults: readonly Fault[] = [
+  {
+    title: "the network closes no ledgers",
+    cause: async (scene) => {
+      await crash(scene, "v/core-2");
+      await crash(scene, victim);
+    },
+    codes: ["network-stopped", "core-not-running", "core-not-running"],
+    first:
+      /^network trial has closed no ledger since [\d: -]+ UTC, 9\d s ago; .*missing: v\/core-2, v\/core-3 =>/,
+    cure: (scene) => Promise.all([recover(scene, "v/core-2"), recover(scene, victim)]),
+  },
+  {
+    title: "Core's container crashes",
+    cause: (scene) => crash(scene, victim),
+    codes: ["core-not-running"],
+    first:
+      /^v\/core-3: container core exited with code 134 .* => kubectl -n v logs core-3 -c core --previous$/,
+    cure: (scene) => recover(scene, victim),
+  },
+  {
+    title: "Core is frozen",
+    cause: ({ running }) => {
+      running.coreOf(victim).fault = "hang";
+      running.network.cut(running.coreOf(victim));
+    },
+    codes: ["core-not-answering"],
+    first: /^v\/core-3: it answered before, and has not since [\d: -]+ UTC/,
+    cure: (scene, action) => replace(scene, action.replace(/.*kubectl -n (\S+) delete pod (\S+)$/, "$1/$2")),
+  },
+  {
+    title: "a Core has a wrong passphrase",
+    cause: (scene) => replace(scene, victim, { core: { passphrase: "trail" } }),
+    codes: ["passphrase-differs"],
+    first:
+      /^v\/core-3: its passphrase differs from that of v\/core-0, v\/core-1, v\/core-2 => .*NETWORK_PASSPHRASE/,
+    cure: (scene) => replace(scene, victim),
+  },
+  {
+    title: "the agent is killed for memory",
+    cause: async ({ running }) => {
+      running.stopAgent(victim);
+      const lastState = { terminated: { reason: "OOMKilled", exitCode: 137 } };
+      await running.setContainers(victim, [{ name: "peer-agent", state: crashLoop, lastState }]);
+    },
+    codes: ["agent-not-running"],
+    first:
+      /^v\/core-3: .*OOMKilled.* limit of 128Mi => .*--set agent\.resources\.limits\.memory=256Mi; .*--restart/,
+    cure: async (scene, action) => {
+      const [, limit] = /limits\.memory=(\w+)/.exec(action) ?? [];
+      await replace(scene, victim, { settings: { AGENT_MEMORY_LIMIT: limit } });
+      const pod = await scene.api.get<ClusterPod>(
+        { apiVersion: "v1", kind: "Pod", namespace: "v", name: "core-3" },
+        call,
+      );
+      assert.equal(pod.spec?.containers.at(-1)?.resources?.limits?.["memory"], "256Mi");
+    },
+  },
+  {
+    title: "a peer's port is blocked",
+    cause: ({ running }) => running.network.cut(running.coreOf(victim)),
+    codes: ["validator-unreachable"],
+    first:
+      /^v\/core-3: its Core runs, but 3 Cores get no connection at 10\.0\.0\.4:11625 => .*NetworkPolicies/,
+    cure: ({ running }) => running.network.heal(running.coreOf(victim)),
+  },
+  {
+    title: "a StatefulSet can't create its pod",
+    cause: refusePod,
+    codes: ["validator-missing"],
+    first:
+      /^v\/core-3: StatefulSet core can't create it: FailedCreate: .*exceeded quota: pods => raise the quota/,
+    cure: ({ running }) => running.recreatePod(victim),
+  },
+  {
+    title: "the quorum is at risk, because a validator is gone",
+    cause: ({ running }) => running.deletePod(victim),
+    codes: ["quorum-at-risk"],
+    first:
+      /^v\/core-0, v\/core-1, v\/core-2: 3 of 4 validators of their quorum set agree; missing: GD{55} =>/,
+    cure: ({ running }) => running.recreatePod(victim),
+  },
+  {
+    title: "the API server can't reach the agents' port, and the user may not use port-forward",
+    cause: (scene) => {
+      scene.running.closed.portForward = new ApiError({ status: 403, reason: "Forbidden", message: "no" });
+      return closeProxy(scene);
+    },
+    codes: Array.from({ length: 4 }, () => "agent-unreachable"),
+    first: /^v\/core-0: i\/o timeout => .*firewall.* port 11627 .*pods\/portforward/,
+    cure: ({ running }) => delete running.closed.portForward,
+  },
+];
+
+function wrongCodes({ findings }: Status): readonly string[] {
+  return findings.filter(({ severity }) => severity !== "note").map(({ code }) => code);
+}
+
+/** The status 90 s after a fault in a running fleet. */
+async function statusAfter(cause: Fault["cause"]): Promise<Status> {
+  const next = async (scene: InMemory): Promise<void> => {
+    await cause(scene);
+    await scene.clock.advance(90_000);
+  };
+  return (await runInMemory(fleet, { next })).status;
+}
+
+describe("status names the cause first and once, and its advice cures it", () => {
+  for (const { title, cause, codes, first, cure } of faults)
+    it(`if ${title}`, async () => {
+      const next = async (scene: InMemory): Promise<void> => {
+        const { clock, running } = scene;
+        assert.equal(describeFindings(await running.check()), "");
+        await cause(scene);
+        await clock.advance(90_000);
+        const status = await running.check();
+        const { action = "", detail } = status.findings[0] ?? {};
+        assert.deepEqual(wrongCodes(status), codes, renderStatus(status));
+        assert.match(`${detail} => ${action}`, first);
+        assert.equal(verdictCodes[status.verdict], 1);
+        await cure(scene, action);
+        await clock.advance(150_000);
+      };
+      const { said, status } = await runInMemory(fleet, { next });
+      assert.deepEqual([said, verdictCodes[status.verdict]], ["", 0]);
+    });
+});
+
+describe("the consequences of one dead validator", () => {
+  it("stand under its finding, which explain also shows for its peers", async () => {
+    const status = await statusAfter((scene) => crash(scene, victim));
+    assert.match(
+      renderStatus(status),
+      /\n {2}as a result: it is missing as a peer of 3 Cores; one more failure would stop 3 Cores\n/,
+    );
+    const peer = { metadata: { namespace: "v", name: "core-0" } } as ClusterPod;
+    const explanation = { verdict: "injected", findings: [] } as unknown as Explanation;
+    assert.deepEqual(
+      withPeering(explanation, peer, status).findings.map(({ code, pod, severity }) => [severity, code, pod]),
+      [["warning", "core-not-running", victim]],
+    );
+  });
+});
+
+describe("status stays green", () => {
+  it("through port-forward, if the API server can't reach the agents' port", async () => {
+    const status = await statusAfter(closeProxy);
+    assert.deepEqual([status.verdict, status.agents.filter(({ answers }) => answers).length], ["well", 4]);
+  });
+
+  it("at each moment after an agent beside a healthy Core is upgraded", async () => {
+    const next = async ({ clock, running }: InMemory): Promise<void> => {
+      running.stopAgent(victim);
+      const state = { running: { startedAt: new Date(clock.now()).toISOString() } };
+      await running.setContainers(victim, [{ name: "peer-agent", state, lastState: { terminated: { exitCode: 0 } } }]);
+      assert.equal(describeFindings(await running.check()), "", "before it listens");
+      await running.startAgents();
+      for (let step = 0; step < 20; step += 1) {
+        assert.equal(describeFindings(await running.check()), "", `after ${step * 500} ms`);
+        await clock.advance(500);
+      }
+    };
+    await runInMemory(fleet, { next });
+  });
+});
