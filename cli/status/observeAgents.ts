@@ -121,8 +121,12 @@ async function explainFailure(
 ): Promise<AgentFailure> {
   const proxy = failures.find(({ route }) => route === "proxy");
   const forward = failures.find(({ route }) => route === "port-forward");
-  if (!proxy || forward?.cause === "unreachable") return { state: "unreachable", detail: both };
+  if (!proxy) return { state: "unreachable", detail: both };
   const detail = proxy.error.message.slice(0, maxTextLength);
+  if (forward?.cause === "unreachable") {
+    const twice = `${detail}; through port-forward: ${forward.error.message}`;
+    return { state: "unreachable", detail: twice.slice(0, maxTextLength) };
+  }
   const port = agentPort(pod);
   if (proxy.cause === "unreachable") return { state: "unreachable", detail, closedPort: port };
   if (proxy.cause !== "forbidden") return { state: "unreachable", detail };

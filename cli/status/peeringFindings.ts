@@ -62,8 +62,8 @@ function noPeersFindings(
     one === other || !(isConfined || otherReleases.has(one) || otherReleases.has(other));
   return [...reports].flatMap(([pod, report]): readonly Finding[] => {
     const { core, coreNetwork = "", noPeers } = report;
-    // An agent that waits for its Core has no plan yet, and core-not-healthy says so.
-    const hasPlan = core.verdict === "healthy" || core.verdict === "able";
+    // An agent that waits for its Core or for the validators has no plan yet, and core-not-healthy says so.
+    const hasPlan = (core.verdict === "healthy" || core.verdict === "able") && core.reason !== "no-list";
     if (!hasPlan || report.peers.some(({ planned, state }) => planned || state === "connected")) return [];
     const others = (coreNetwork === "" ? [] : (validators.get(coreNetwork) ?? [])).filter(
       (other) => other !== pod && mayMeet(namespaceOf(pod), namespaceOf(other)),

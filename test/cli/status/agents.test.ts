@@ -5,7 +5,7 @@ import { parse } from "yaml";
 import type { ClusterApi } from "../../../cli/cluster/openCluster.ts";
 import { assessStatus } from "../../../cli/status/assessStatus.ts";
 import { type AgentAnswer, observeAgents } from "../../../cli/status/observeAgents.ts";
-import { readAgentReport } from "../../../cli/status/readAgentReport.ts";
+import { type AgentReport, readAgentReport } from "../../../cli/status/readAgentReport.ts";
 import { renderStatus } from "../../../cli/status/renderStatus.ts";
 import type { AgentStatus } from "../../../lib/contract/status/AgentStatus.ts";
 import type { Quorum } from "../../../lib/contract/status/Quorum.ts";
@@ -309,4 +309,35 @@ describe("what agents say", () => {
       "validators/beta-0           -        -        -       -          no answer  -                         -       no route",
     ]);
   });
+});
+
+describe("a network that closes no ledgers", () => {
+  const stalled = { verdict: "able", reason: "ledger-old", detail: "", ledgerAgeSeconds: 300, state: "Joining SCP" };
+  const first = (alpha: Partial<AgentReport>, beta: Partial<AgentReport> | undefined) => {
+    const common = { coreNetwork: "testnet", core: stalled };
+    const agents = new Map([
+      ["validators/alpha-0", agentAnswer("beta", { ...common, ...alpha })],
+      ["validators/beta-0", beta ? agentAnswer("alpha", { ...common, ...beta }) : ({ state: "forbidden", detail: "no" } as const)],
+    ]);
+    return assessStatus(statusObservation({ agents })).findings[0];
+  };
+
+  test("has stopped, also by agents that report no quorum set", () => {
+    assert.match(first({}, {})?.detail ?? "", /^network testnet has closed no ledger since 2026-02-28 23:55:10 UTC, 5 min ago/);
+  });
+
+  test("has not stopped while one Core catches up or closes ledgers", () => {
+    assert.equal(first({}, { core: { ...stalled, state: "Catching up" } })?.code, "core-not-healthy");
+    assert.equal(first({}, { core: { ...stalled, ledgerAgeSeconds: 2 } })?.code, "core-not-healthy");
+  });
+
+  test("is not judged by a Core that is cut off from one that can't be asked", () => {
+    const peer = { namespace: "validators", name: "beta", peerString: "10.0.0.2:11625", planned: true };
+    assert.equal(first({ peers: [{ ...peer, state: "unreached" }] }, undefined)?.code, "core-not-healthy");
+  });
+});
+
+test("a network without a name is not printed as a blank", () => {
+  const list = { revision: "1.1", hash: "", peers: 2, networks: { "": 2 } };
+  assert.match(renderStatus({ ...assessStatus(statusObservation()), list }), /2 peers \(unnamed 2\)/);
 });
