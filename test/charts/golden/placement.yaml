@@ -165,6 +165,10 @@ rules:
   - apiGroups: [apps]
     resources: [deployments]
     verbs: [get]
+  # Find validators whose pods can't be created.
+  - apiGroups: [apps]
+    resources: [statefulsets]
+    verbs: [list]
   # Find validators that are not listed.
   - apiGroups: [stellar.org]
     resources: [stellarnodes]

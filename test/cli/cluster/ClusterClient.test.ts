@@ -71,7 +71,7 @@ test("pods that answer no JSON or too much are unreachable agents, and spoil not
       "validators/empty": "unreachable: Unexpected end of JSON input",
       "validators/values": "unreachable: the answer has more than 50000 JSON valu",
       "validators/bytes": "unreachable: the answer is longer than 2097152 bytes",
-      "validators/refusal": "unreachable: the answer is longer than 2097152 bytes",
+      "validators/refusal": "unreachable: the answer is longer than 2097152 bytes;",
       "validators/sentence": `unreachable: ${"x".repeat(40)}`,
       "validators/honest": 2_500,
     });

@@ -245,7 +245,9 @@ describe("status stays green", () => {
     const next = async ({ clock, running }: InMemory): Promise<void> => {
       running.stopAgent(victim);
       const state = { running: { startedAt: new Date(clock.now()).toISOString() } };
-      await running.setContainers(victim, [{ name: "peer-agent", state, lastState: { terminated: { exitCode: 0 } } }]);
+      await running.setContainers(victim, [
+        { name: "peer-agent", state, lastState: { terminated: { exitCode: 0 } } },
+      ]);
       assert.equal(describeFindings(await running.check()), "", "before it listens");
       await running.startAgents();
       for (let step = 0; step < 20; step += 1) {

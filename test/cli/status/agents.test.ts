@@ -312,18 +312,30 @@ describe("what agents say", () => {
 });
 
 describe("a network that closes no ledgers", () => {
-  const stalled = { verdict: "able", reason: "ledger-old", detail: "", ledgerAgeSeconds: 300, state: "Joining SCP" };
+  const stalled = {
+    verdict: "able",
+    reason: "ledger-old",
+    detail: "",
+    ledgerAgeSeconds: 300,
+    state: "Joining SCP",
+  };
   const first = (alpha: Partial<AgentReport>, beta: Partial<AgentReport> | undefined) => {
     const common = { coreNetwork: "testnet", core: stalled };
     const agents = new Map([
       ["validators/alpha-0", agentAnswer("beta", { ...common, ...alpha })],
-      ["validators/beta-0", beta ? agentAnswer("alpha", { ...common, ...beta }) : ({ state: "forbidden", detail: "no" } as const)],
+      [
+        "validators/beta-0",
+        beta ? agentAnswer("alpha", { ...common, ...beta }) : ({ state: "forbidden", detail: "no" } as const),
+      ],
     ]);
     return assessStatus(statusObservation({ agents })).findings[0];
   };
 
   test("has stopped, also by agents that report no quorum set", () => {
-    assert.match(first({}, {})?.detail ?? "", /^network testnet has closed no ledger since 2026-02-28 23:55:10 UTC, 5 min ago/);
+    assert.match(
+      first({}, {})?.detail ?? "",
+      /^network testnet has closed no ledger since 2026-02-28 23:55:10 UTC, 5 min ago/,
+    );
   });
 
   test("has not stopped while one Core catches up or closes ledgers", () => {
