@@ -110,7 +110,9 @@ export async function askForStatus(
   const answer = await asker.ask({ namespace, name, port: agentPort(pod) }, "/status", { signal, deadline });
   if (answer.state === "answered") return readAnswer(answer.value, pod);
   const own = answer.failures.find(({ error }) => error.reason === names.agentFailedReason);
-  return own ? { state: "unreachable", detail: own.error.message.slice(0, maxTextLength), hasFailed: true } : answer;
+  return own
+    ? { state: "unreachable", detail: own.error.message.slice(0, maxTextLength), hasFailed: true }
+    : answer;
 }
 
 /** Most users may not use port-forward, so its failure is worth mentioning only if it reached for the pod. */

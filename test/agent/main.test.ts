@@ -7,6 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { it } from "node:test";
 import { fileURLToPath } from "node:url";
+import { ApiError } from "../../lib/kube/ApiError.ts";
 import { statusError } from "../../lib/kube/http/statusError.ts";
 import { observeAgents } from "../../cli/status/observeAgents.ts";
 import { assessStatus } from "../../cli/status/assessStatus.ts";
@@ -131,7 +132,15 @@ for (const [what, wrong, reason] of [
       throw statusError(answer.status, await answer.text());
     };
     const pods = [makePod("alpha-0", { namespace: "validators", agent: "1" })];
-    const agents = await observeAgents({ proxyPod, may: () => Promise.resolve(true) }, pods, t.signal);
+    const agents = await observeAgents(
+      {
+        forwardPod: () => Promise.reject(new ApiError({ status: 403, reason: "Forbidden", message: "no" })),
+        proxyPod,
+        may: () => Promise.resolve(true),
+      },
+      pods,
+      t.signal,
+    );
     const finding = assessStatus(statusObservation({ agents })).findings.find(
       ({ code }) => code === "agent-not-running",
     );
