@@ -12,7 +12,45 @@ const sampledLags = (program: string): readonly string[] =>
     (of) => `stellar_peer_${program}_nodejs_eventloop_lag_${of}_seconds`,
   );
 
+const withValues = (name: string, samples: string): readonly string[] =>
+  samples.split(" ").map((sample) => `${name}=${sample}`);
+
+const belowOneMebibyte = "0.5 1 4 8 64 1000 1023 1024 10000 65535 65536 1m 10m 500m 1Ki";
+
+const aboveFourCores =
+  "8 64 1000 1023 1024 10000 65535 65536 2147483647 1Ki 1Mi 8Mi 16Mi 64M 1Gi 32Gi 64Gi 1Ti";
+
 export const exceptions: readonly Exception[] = [
+  ...["0eaf7cd", "d31ee33"].map((release) => ({
+    release,
+    names: {
+      "accepted by annotations": [
+        ...withValues("peer-discovery.stellar.org/agent-cpu-request", aboveFourCores),
+        ...withValues("peer-discovery.stellar.org/agent-memory-request", `${belowOneMebibyte} 32Gi 64Gi 1Ti`),
+        ...withValues("peer-discovery.stellar.org/agent-memory-limit", `${belowOneMebibyte} 1Mi 8Mi`),
+      ],
+      "accepted by inject --set": withValues("AGENT_MEMORY_REQUEST", belowOneMebibyte),
+    },
+    reason: "Such an amount is a wrong unit, which left the validator Pending or its agent unable to start.",
+  })),
+  {
+    release: "0eaf7cd",
+    names: {
+      "accepted by the webhook": ["PEERS_NAMESPACE", "SERVICE_NAMESPACE"].flatMap((name) =>
+        withValues(name, "0.5 192.0.2.1 a.b a{253}"),
+      ),
+    },
+    reason: "No namespace can have such a name.",
+  },
+  {
+    release: "0eaf7cd",
+    names: {
+      "defaults of the agent": ["HEALTH_ADDRESS"],
+      "defaults of the webhook": ["HEALTH_ADDRESS", "WEBHOOK_ADDRESS"],
+      "defaults of the chart": ["networkPolicy.enabled", "nodeSelector", "webhook.certManager.enabled"],
+    },
+    reason: "A setting has one default, and d31ee33 released another.",
+  },
   {
     release: "0eaf7cd",
     names: {

@@ -32,7 +32,7 @@ function expand(text: string): readonly string[] {
 
 describe("the public surface", () => {
   for (const [release, surface] of releases)
-    it(`has every name of ${release}, with its type`, () => {
+    it(`has every name of ${release}, with its type, its default and the values that it accepted`, () => {
       const broken = unexplained(release, findBreaks(surface, current));
       assert.ok(broken.length === 0, `keep these names beside their successors:\n${broken.join("\n")}`);
     });
@@ -52,9 +52,14 @@ describe("the public surface", () => {
   it("has each exception on the upgrade page", async () => {
     const page = await readFile("docs/upgrade-from-0.1.md", "utf8");
     const listed = new Set([...page.matchAll(/`([^`\n]+)`/g)].flatMap(([, code = ""]) => expand(code)));
-    const names = exceptions.flatMap((exception) => Object.values(exception.names).flat());
+    const names = exceptions
+      .flatMap((exception) => Object.entries(exception.names))
+      // The page names a setting that accepts less, and not each sample.
+      .flatMap(([category, all]) =>
+        all.map((name) => name.replace(category.startsWith("accepted by ") ? /=.*/ : /^.*=/, "")),
+      );
     assert.deepEqual(
-      names.filter((name) => !listed.has(name.replace(/^.*=/, ""))),
+      names.filter((name) => !listed.has(name)),
       [],
     );
   });
@@ -76,6 +81,27 @@ describe("the public surface", () => {
       "npm scripts: dashboard is gone",
     ])
       assert.ok(breaks.has(lost), lost);
+  });
+});
+
+describe("the records", () => {
+  const breaks = (from: string, to: string) =>
+    findBreaks(releases.get(from) ?? {}, releases.get(to) ?? {}).map(describeBreak);
+
+  it("show the high limits that aad228b no longer accepted", () => {
+    for (const lost of [
+      "accepted by inject --set: AGENT_CPU_LIMIT=8 is no longer accepted",
+      "accepted by annotations: peer-discovery.stellar.org/agent-memory-limit=64Gi is no longer accepted",
+    ])
+      assert.ok(breaks("d31ee33", "aad228b").includes(lost), lost);
+  });
+
+  it("show a default that d31ee33 changed", () => {
+    assert.ok(
+      breaks("0eaf7cd", "d31ee33").includes(
+        "defaults of the chart: networkPolicy.enabled was false, and is true",
+      ),
+    );
   });
 });
 

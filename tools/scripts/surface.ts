@@ -7,7 +7,7 @@ import type { Surface } from "./surface/Surface.ts";
 
 /**
  * `npm run surface -- COMMIT`: records the public surface of a released commit in test/surface/releases/. From then on,
- * `npm test` fails when one of its names is gone or has another type.
+ * `npm test` fails when one of its names is gone, has another type or default, or accepts less.
  */
 
 function fail(message: string): never {

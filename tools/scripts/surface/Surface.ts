@@ -1,7 +1,10 @@
 /** The names that users' scripts, values, queries and filters depend on, with their types, by category. */
 export type Surface = Readonly<Record<string, Names>>;
 
-/** Types by name. A type lists its alternatives, as in `absent | string`; it is empty for a name without one. */
+/**
+ * Types by name. A type lists its alternatives, as in `absent | string`; it is empty for a name without one. In the
+ * categories `defaults of …` it is the default as JSON, and in `accepted by …` it lists the accepted samples.
+ */
 export type Names = Readonly<Record<string, string>>;
 
 /** A released name that is gone, or has another type. */
@@ -31,15 +34,28 @@ function isCompatible(category: string, was: string, is: string): boolean {
     .every((one) => allowed.has(one) || (one === "integer" && allowed.has("number")));
 }
 
-/** The names of `released` that `current` lacks, or has with an incompatible type. */
-export function findBreaks(released: Surface, current: Surface): readonly Break[] {
-  return Object.entries(released).flatMap(([category, names]) =>
-    Object.entries(names)
-      .map(([name, was]) => ({ category, name, was, is: current[category]?.[name] }))
-      .filter(({ was, is }) => is === undefined || !isCompatible(category, was, is)),
+const listsSamples = (category: string): boolean => category.startsWith("accepted by ");
+
+/** Each accepted sample as a name of its own, `NAME=SAMPLE`, so that an exception covers only that value. */
+function namesOf(surface: Surface, category: string): Names {
+  const names = surface[category] ?? {};
+  if (!listsSamples(category)) return names;
+  return Object.fromEntries(
+    Object.entries(names).flatMap(([name, all]) => all.split(separator).map((one) => [`${name}=${one}`, ""])),
   );
 }
 
+/** The names of `released` that `current` lacks or has with an incompatible type, and its lost defaults and values. */
+export function findBreaks(released: Surface, current: Surface): readonly Break[] {
+  return Object.keys(released).flatMap((category) => {
+    const kept = namesOf(current, category);
+    return Object.entries(namesOf(released, category))
+      .map(([name, was]) => ({ category, name, was, is: kept[name] }))
+      .filter(({ was, is }) => is === undefined || !isCompatible(category, was, is));
+  });
+}
+
 export function describeBreak({ category, name, was, is }: Break): string {
+  if (listsSamples(category)) return `${category}: ${name} is no longer accepted`;
   return `${category}: ${name} ${is === undefined ? "is gone" : `was ${was}, and is ${is}`}`;
 }

@@ -16,10 +16,17 @@ export interface Layout {
   readonly peers: string;
   /** The types of JSON outputs, by category. */
   readonly outputs: Readonly<Record<string, Declaration>>;
-  /** Variables that the catalogs of the docs check lack, by category. */
-  variables(): Promise<Readonly<Record<string, readonly string[]>>>;
+  /** The files that export `parseAgentSettings` and `parseWebhookSettings`. */
+  readonly agentSettings: string;
+  readonly webhookSettings: string;
+  variables(): Promise<Readonly<Record<"agent" | "webhook", Fallbacks>>>;
   options(command: Command, module: Module): ParseArgsOptionsConfig;
 }
+
+/** The default of each variable; undefined if it is required. */
+type Fallbacks = Readonly<Record<string, string | undefined>>;
+
+type Settings = Readonly<Record<string, { readonly fallback?: string }>>;
 
 export type Module = Readonly<Record<string, unknown>>;
 
@@ -28,11 +35,15 @@ export async function load<T = Module>(file: string): Promise<T> {
   return (await import(pathToFileURL(resolve(file)).href)) as T;
 }
 
-async function variablesOf(file: string, table: string): Promise<readonly string[]> {
-  const { settingsByVariable } = await load<{ settingsByVariable: (table: unknown) => object }>(
+function fallbacksOf(settings: Settings): Fallbacks {
+  return Object.fromEntries(Object.entries(settings).map(([name, { fallback }]) => [name, fallback]));
+}
+
+async function variablesOf(file: string, table: string): Promise<Fallbacks> {
+  const { settingsByVariable } = await load<{ settingsByVariable: (table: unknown) => Settings }>(
     "lib/contract/settings/readSettings.ts",
   );
-  return Object.keys(settingsByVariable((await load(file))[table]));
+  return fallbacksOf(settingsByVariable((await load(file))[table]));
 }
 
 const current: Layout = {
@@ -48,9 +59,11 @@ const current: Layout = {
     "check -o json": { file: "cli/check/preChecks.ts", name: "Check" },
     "version -o json": { file: "cli/versionCommand.ts", name: "Versions" },
   },
+  agentSettings: "agent/agentSettings.ts",
+  webhookSettings: "webhook/webhookSettings.ts",
   variables: async () => ({
-    "variables of the agent": await variablesOf("lib/contract/settings/agentVariables.ts", "agentVariables"),
-    "variables of the webhook": await variablesOf("webhook/webhookSettings.ts", "webhookVariables"),
+    agent: await variablesOf("lib/contract/settings/agentVariables.ts", "agentVariables"),
+    webhook: await variablesOf("webhook/webhookSettings.ts", "webhookVariables"),
   }),
   options: (command) => command.options,
 };
@@ -67,7 +80,15 @@ const first: Layout = {
     "status -o json": { file: "cli/status/Status.ts", name: "Status" },
     "explain -o json": { file: "cli/explain/Explanation.ts", name: "Explanation" },
   },
-  variables: async () => ({}),
+  agentSettings: "agent/parseAgentSettings.ts",
+  webhookSettings: "webhook/parseWebhookSettings.ts",
+  variables: async () => ({
+    agent: fallbacksOf(
+      (await load<{ agentEnvironment: Settings }>("agent/agentEnvironment.ts")).agentEnvironment,
+    ),
+    webhook: (await load<{ webhookEnvironment: Fallbacks }>("webhook/webhookEnvironment.ts"))
+      .webhookEnvironment,
+  }),
   options: (_command, module) => module["options"] as ParseArgsOptionsConfig,
 };
 

@@ -4,6 +4,8 @@ import type { Command } from "../../../cli/Command.ts";
 import type { Terminal } from "../../../cli/Terminal.ts";
 import type { Catalog } from "../docs/checkCatalog.ts";
 import { type Layout, load, openLayout } from "./layouts.ts";
+import { readChartValues } from "./readChartValues.ts";
+import { readProgramValues } from "./readProgramValues.ts";
 import { readSchemaFields, type Schema } from "./readSchemaFields.ts";
 import { readTypeFields } from "./readTypeFields.ts";
 import { type Names, type Surface, typeOf } from "./Surface.ts";
@@ -123,19 +125,24 @@ async function readCommands(): Promise<Names> {
   return untyped([...list.matchAll(/^ {2}(\S+)/gm)].map(([, name = ""]) => name));
 }
 
-/** Each flag as `COMMAND --FLAG`, and its short form. */
-async function readFlags(layout: Layout): Promise<Names> {
+/** Each flag as `COMMAND --FLAG`, its short form and its default. */
+async function readFlags(layout: Layout): Promise<Surface> {
+  const defaults: Record<string, string> = {};
   const flags: Record<string, string> = {};
   for await (const file of glob("cli/**/*Command.ts")) {
     const module = await load(file);
     const commands = Object.entries(module).filter(([name]) => /^[a-z]\w*Command$/.test(name));
     for (const [, command] of commands as [string, Command][])
-      for (const [flag, { type, multiple, short }] of Object.entries(layout.options(command, module))) {
+      for (const [flag, { type, multiple, short, default: usual }] of Object.entries(
+        layout.options(command, module),
+      )) {
         flags[`${command.name} --${flag}`] = typeOf(multiple === true ? [type, "repeated"] : [type]);
+        // A switch that is off by default is the same as one without a default.
+        if (usual) defaults[`${command.name} --${flag}`] = JSON.stringify(usual);
         if (short !== undefined) flags[`${command.name} -${short}`] = `--${flag}`;
       }
   }
-  return flags;
+  return { flags, "defaults of flags": defaults };
 }
 
 function sorted<T>(record: Readonly<Record<string, T>>): Record<string, T> {
@@ -147,10 +154,11 @@ export async function readSurface(): Promise<Surface> {
   const layout = await openLayout();
   const documented = await readDocumented(layout);
   const { readAlerts } = await load<{ readAlerts: () => Promise<readonly string[]> }>(layout.alerts);
-  const variables = Object.entries(await layout.variables());
+  const { agent, webhook } = await layout.variables();
   const surface: Surface = {
     ...documented,
-    ...Object.fromEntries(variables.map(([category, names]) => [category, untyped(names)])),
+    "variables of the agent": untyped(Object.keys(agent)),
+    "variables of the webhook": untyped(Object.keys(webhook)),
     ...(await readMetrics()),
     ...readTypeFields(layout.outputs),
     "ConfigMap keys": { ...documented["ConfigMap keys"], ...(await readListKeys(layout)) },
@@ -160,7 +168,9 @@ export async function readSurface(): Promise<Surface> {
     ),
     alerts: untyped(await readAlerts()),
     commands: await readCommands(),
-    flags: await readFlags(layout),
+    ...(await readFlags(layout)),
+    ...(await readChartValues()),
+    ...(await readProgramValues(layout, Object.keys(documented["annotations"] ?? {}))),
     "npm scripts": untyped(Object.keys((await readJson<{ scripts: object }>("package.json")).scripts)),
   };
   return sorted(

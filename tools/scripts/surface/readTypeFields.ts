@@ -21,6 +21,8 @@ const primitives = [
 class FieldReader {
   readonly names: Record<string, string> = {};
   readonly #checker: Checker;
+  /** The object types around the path that is being read. */
+  readonly #enclosing = new Set<Type>();
 
   constructor(checker: Checker) {
     this.#checker = checker;
@@ -39,7 +41,11 @@ class FieldReader {
       type.isTypeReference() ? this.#checker.getTypeArguments(type) : [],
     );
     if (items.length > 0) this.read(`${path}[]`, items);
-    this.#readObjects(path === "" ? "" : `${path}.`, ofKind.get("object") ?? []);
+    // A recursive type has its fields recorded at its outermost path.
+    const objects = (ofKind.get("object") ?? []).filter((type) => !this.#enclosing.has(type));
+    for (const type of objects) this.#enclosing.add(type);
+    this.#readObjects(path === "" ? "" : `${path}.`, objects);
+    for (const type of objects) this.#enclosing.delete(type);
   }
 
   #kindOf(path: string, type: Type): string {
