@@ -6,6 +6,7 @@ import type { Command } from "./Command.ts";
 import { bugReportCommand } from "./bug-report/bugReportCommand.ts";
 import { chartCommand } from "./chartCommand.ts";
 import { checkCommand } from "./check/checkCommand.ts";
+import { clusterOptions } from "./cluster/openCluster.ts";
 import { completeWords, completionCommand } from "./completionCommand.ts";
 import { dashboardCommand } from "./dashboard/dashboardCommand.ts";
 import { explainCommand } from "./explain/explainCommand.ts";
@@ -96,12 +97,16 @@ function helpOn(name: string): string {
 }
 
 /** Cluster options that may precede the command, as in kubectl. Each takes a value. */
-const leading = /^(--(as|context|kubeconfig|namespace)|-n)$/;
+const leading: ReadonlySet<string | undefined> = new Set([
+  ...[...Object.keys(clusterOptions), "namespace"].map((name) => `--${name}`),
+  "-n",
+  "-s",
+]);
 
 /** Moves the command before all options. */
 function reorder(args: readonly string[]): readonly string[] {
   let at = 0;
-  while (args[at]?.startsWith("-")) at += leading.test(args[at] ?? "") ? 2 : 1;
+  while (args[at]?.startsWith("-")) at += leading.has(args[at]) ? 2 : 1;
   const command = args[at];
   return command === undefined ? args : [command, ...args.slice(0, at), ...args.slice(at + 1)];
 }

@@ -38,7 +38,7 @@ interface ResourceAttributes {
 
 export type { PodPort };
 
-export type ClientOptions = Pick<HttpKubeApiOptions, "clock" | "onDropped" | "onRetry">;
+export type ClientOptions = Pick<HttpKubeApiOptions, "clock" | "onDropped" | "onRetry" | "requestTimeout">;
 
 /**
  * The API client of all three programs, with the calls that only commands make. A command has no loop that would try
@@ -47,12 +47,19 @@ export type ClientOptions = Pick<HttpKubeApiOptions, "clock" | "onDropped" | "on
 export class ClusterClient extends HttpKubeApi {
   readonly #connection: KubeConnection;
   readonly #clock: Clock;
+  readonly #requestTimeout: number | undefined;
 
   constructor({ connection }: Omit<ClusterAccess, "names">, options: ClientOptions) {
     const userAgent = `kubectl-stellar-peers/${version}`;
-    super({ ...options, connection, retryBudget, userAgent });
+    super({
+      ...options,
+      connection,
+      retryBudget: Math.min(retryBudget, options.requestTimeout ?? Infinity),
+      userAgent,
+    });
     this.#connection = connection;
     this.#clock = options.clock;
+    this.#requestTimeout = options.requestTimeout;
   }
 
   /** A name selects objects in every namespace, so a `get` can't stand in for a forbidden list. */
@@ -79,7 +86,8 @@ export class ClusterClient extends HttpKubeApi {
    * Rejects with an ApiError. It is not retried.
    */
   async forwardPod(pod: PodPort, path: string, options: CallOptions): Promise<unknown> {
-    const { signal, deadline = defaultDeadline } = options;
+    const { signal } = options;
+    const deadline = this.#requestTimeout ?? options.deadline ?? defaultDeadline;
     const credentials = await this.#connection.credentials();
     const done = new AbortController();
     try {

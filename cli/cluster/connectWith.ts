@@ -20,9 +20,12 @@ export function connectWith(
     const { agent, tls, headers: own } = await readCredentials(config);
     const direct = { tls, headers: { ...own, ...headers } };
     if (isDirect) return direct;
+    // Over a proxy's socket, Node does not know the server's address, and would verify the name "localhost".
+    const named = { servername: server.hostname.replace(/^\[|\]$/g, ""), ...tls };
     // An agent's options override a request's. client-node keeps the first certificate, and plugins issue new ones.
-    Object.assign((agent as Agent).options, tlsOptions(tls));
-    return { ...direct, agent: Object.assign(agent, { keepAlive: true, maxSockets: 16 }) };
+    Object.assign((agent as Agent).options, tlsOptions(named));
+    // No maxSockets: port-forwards and followed logs keep their sockets, so queued requests would time out.
+    return { ...direct, tls: named, agent: Object.assign(agent, { keepAlive: true, maxFreeSockets: 16 }) };
   };
   return { server, interactive: true, credentials, invalidate };
 }

@@ -93,10 +93,17 @@ function loadFiles(file: string | undefined, environment: Terminal["environment"
   return config;
 }
 
-/** Loads `file`, or else the files that kubectl would use, or else the pod's own credentials. @throws ConfigurationError */
-export function loadKubeconfig(file: string | undefined, environment: Terminal["environment"]): KubeConfig {
-  const config = loadFiles(file, environment);
+/**
+ * Loads the given file, or else the files that kubectl would use, or else the pod's own credentials. A given server needs
+ * none of them. @throws ConfigurationError
+ */
+export function loadKubeconfig(
+  { kubeconfig, server }: { readonly kubeconfig?: string | undefined; readonly server?: string | undefined },
+  environment: Terminal["environment"],
+): KubeConfig {
+  const config = loadFiles(kubeconfig, environment);
   if (config) return config;
+  if (server && !environment["KUBERNETES_SERVICE_HOST"]) return new KubeConfig();
   if (!environment["KUBERNETES_SERVICE_HOST"])
     throw new ConfigurationError(["there is no kubeconfig; give one with --kubeconfig FILE or KUBECONFIG"]);
   const pod = new KubeConfig();

@@ -4,18 +4,14 @@ import type { KubeConnection } from "../../lib/kube/KubeConnection.ts";
 import { systemClock } from "../../lib/runtime/Clock.ts";
 import { ConfigurationError } from "../../lib/runtime/ConfigurationError.ts";
 import type { Terminal } from "../Terminal.ts";
+import { chooseEntries, type ClusterChoice } from "./chooseEntries.ts";
 import { chooseProxy } from "./chooseProxy.ts";
 import { connectWith } from "./connectWith.ts";
 import { type ExecConfig, ExecPlugin } from "./ExecPlugin.ts";
-import { type KubeconfigUser, loadKubeconfig } from "./loadKubeconfig.ts";
+import { loadKubeconfig } from "./loadKubeconfig.ts";
 import { OidcToken } from "./OidcToken.ts";
 
-/** Selects the cluster and the user, like kubectl's options with the same names. */
-export interface ClusterChoice {
-  readonly kubeconfig?: string | undefined;
-  readonly context?: string | undefined;
-  readonly as?: string | undefined;
-}
+export type { ClusterChoice };
 
 /** The cluster that kubectl would use, and how to connect to it. */
 export interface ClusterAccess {
@@ -26,18 +22,9 @@ export interface ClusterAccess {
   readonly names: { readonly context: string; readonly cluster: string };
 }
 
-function chooseContext(config: KubeConfig, name: string | undefined) {
-  const chosen = name ?? config.getCurrentContext();
-  const context = config.getContextObject(chosen);
-  const cluster = context && config.getCluster(context.cluster);
-  if (cluster) return { cluster, context, user: config.getUser(context.user) };
-  const known = config.getContexts().map((one) => one.name);
-  const problem = chosen
-    ? `there is no context ${chosen} with a cluster`
-    : "the kubeconfig has no current context";
-  throw new ConfigurationError([
-    `${problem}; choose one with --context: ${known.join(", ") || "there is none"}`,
-  ]);
+/** kubectl lets a `socks5:` proxy resolve the server's name. client-node does so only for `socks5h:`. */
+function withRemoteLookup(proxyUrl: string): string {
+  return proxyUrl.replace(/^socks5:/i, "socks5h:");
 }
 
 /** Auth providers that kubectl dropped in 1.26 ("no Auth Provider found for name"), and their replacements. */
@@ -46,7 +33,7 @@ const removedProviders: ReadonlyMap<string, string> = new Map([
   ["gcp", "gke-gcloud-auth-plugin"],
 ]);
 
-function providerOf(user: User | null): string | undefined {
+function providerOf(user: User): string | undefined {
   return readText(readRecord(user?.authProvider)?.["name"]);
 }
 
@@ -68,31 +55,30 @@ export function readKubeconfig(
   environment: Terminal["environment"],
   answers = false,
 ): ClusterAccess {
-  const choose = () => chooseContext(loadKubeconfig(choice.kubeconfig, environment), choice.context);
+  const choose = () => chooseEntries(loadKubeconfig(choice, environment), choice);
   const { cluster, context, user } = choose();
-  if (user) checkProvider(user);
+  checkProvider(user);
   if (!/^https?:\/\//i.test(cluster.server) || !URL.canParse(cluster.server))
     throw new ConfigurationError([
       `${cluster.server} is not a valid server URL; write it as https://HOST:PORT`,
     ]);
   const proxyUrl = cluster.proxyUrl ?? chooseProxy(new URL(cluster.server), environment);
-  const { exec, authProvider, impersonation = {}, ...rest }: KubeconfigUser = user ?? { name: "nobody" };
-  const isOidc = user !== null && providerOf(user) === "oidc";
+  const { exec, authProvider, impersonation = {}, ...rest } = user;
+  const isOidc = providerOf(user) === "oidc";
   const config = new KubeConfig();
   config.loadFromClusterAndUser(
     {
       ...cluster,
-      ...(proxyUrl === undefined ? {} : { proxyUrl }),
+      ...(proxyUrl === undefined ? {} : { proxyUrl: withRemoteLookup(proxyUrl) }),
       // client-node requires this for http: servers, such as `kubectl proxy`.
       skipTLSVerify: cluster.skipTLSVerify || cluster.server.startsWith("http:"),
     },
     {
       ...rest,
       ...(isOidc ? {} : { authProvider }),
-      ...(choice.as === undefined ? {} : { impersonateUser: choice.as }),
     },
   );
-  if (isOidc) config.addAuthenticator(new OidcToken(() => choose().user ?? user, systemClock));
+  if (isOidc) config.addAuthenticator(new OidcToken(() => choose().user, systemClock));
   const plugin =
     exec &&
     new ExecPlugin({
@@ -105,6 +91,6 @@ export function readKubeconfig(
   if (plugin) config.addAuthenticator(plugin);
   const headers = config.getCurrentUser()?.impersonateUser ? impersonation : {};
   const connection = connectWith(config, headers, () => plugin?.renew());
-  const names = { context: context.name, cluster: cluster.name };
-  return { config, namespace: context.namespace || "default", connection, names };
+  const names = { context: context?.name ?? "none", cluster: cluster.name };
+  return { config, namespace: context?.namespace || "default", connection, names };
 }

@@ -10,7 +10,7 @@ import type { ClusterClient } from "../cluster/ClusterClient.ts";
 import { deployedSettings } from "../cluster/Installation.ts";
 import { observe } from "../cluster/observe.ts";
 import { observeInstallations } from "../cluster/observeInstallations.ts";
-import { clusterHelp, clusterOptions, openCluster } from "../cluster/openCluster.ts";
+import { clusterOptions, kubeconfigHelp, openCluster } from "../cluster/openCluster.ts";
 import type { Command } from "../Command.ts";
 import { CommandError } from "../CommandError.ts";
 import { parseOptions } from "../parseOptions.ts";
@@ -34,7 +34,7 @@ Usage: kubectl stellar-peers link --context EAST --name east | kubectl --context
       --dry-run               Say what would be created. Changes nothing, and prints no Secret.
   -n, --namespace NAMESPACE   The release's namespace, if this cluster has several.
       --to NAMESPACE          The release's namespace in the other cluster, if it differs.
-${clusterHelp}
+${kubeconfigHelp}
 
 It creates the ServiceAccount, Role and RoleBinding stellar-peers-reader, or stellar-peers-reader-NAME with --for.
 Without --expires, a Secret of that name holds the token. If the command fails, it deletes what it created.
@@ -142,7 +142,8 @@ async function run(args: readonly string[], terminal: Terminal): Promise<undefin
   if (values.to !== undefined && namespaceName.parse(values.to) === undefined)
     throw new UsageError(`--to ${values.to}: must be ${namespaceName.allowed}`);
   const say = (line: string): void => terminal.stderr(`${line}\n`);
-  const { api, server } = openCluster(values, terminal);
+  // This command's --server is the address for the other cluster.
+  const { api, server } = openCluster({ ...values, server: undefined }, terminal);
   const call = { signal: terminal.interrupted() };
   try {
     const cluster = clusterName.parse(values.name ?? values.context ?? server?.name ?? "");

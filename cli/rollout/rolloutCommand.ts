@@ -2,7 +2,7 @@ import { hostname } from "node:os";
 import { duration } from "../../lib/contract/settings/settingKinds.ts";
 import { type Clock, systemClock } from "../../lib/runtime/Clock.ts";
 import { exitCodes } from "../../lib/runtime/exitCodes.ts";
-import { clusterHelp, clusterOptions, openCluster } from "../cluster/openCluster.ts";
+import { clusterHelp, clusterOptions, openCluster, withoutToken } from "../cluster/openCluster.ts";
 import { PodAsker } from "../cluster/PodAsker.ts";
 import type { ClusterChoice } from "../cluster/readKubeconfig.ts";
 import type { Command } from "../Command.ts";
@@ -167,7 +167,7 @@ export async function rollout(
     print(visibleLine(`${new Date(clock.now()).toISOString().slice(11, 19)}  ${pod}: ${text}`));
   const confirm = async (question: string): Promise<boolean> => yes || ask(question, terminal, signal);
   const user = `${terminal.environment["USER"] ?? "someone"}@${hostname()}`;
-  const commandLine = ["kubectl stellar-peers rollout", ...args.map(quote)].join(" ");
+  const commandLine = ["kubectl stellar-peers rollout", ...withoutToken(args).map(quote)].join(" ");
   try {
     const report = await runRollout(
       { ...chosen, commandLine, user, print, confirm },

@@ -5,6 +5,7 @@ import { delimiter, join } from "node:path";
 const tools = {
   actionlint: { names: ["actionlint"], formula: "actionlint" },
   chromium: { names: ["chromium", "chromium-browser", "google-chrome"], formula: "--cask chromium" },
+  microsocks: { names: ["microsocks"], formula: "microsocks" },
   prometheus: { names: ["prometheus"], formula: "prometheus" },
   promtool: { names: ["promtool"], formula: "prometheus" },
 } as const;

@@ -33,6 +33,8 @@ export interface KubeHttpOptions {
    * default: a loop backs off by itself and obeys Retry-After, and must know meanwhile that its call has failed.
    */
   readonly retryBudget?: number;
+  /** Milliseconds for each attempt, in place of the deadline that its caller chose. */
+  readonly requestTimeout?: number | undefined;
   /** Called before each wait for a retry, with its length in milliseconds. */
   readonly onRetry?: (error: ApiError, delay: number) => void;
   /** Called for each request with its verb and the answer's status, or `none` without an answer. */
@@ -145,7 +147,7 @@ export class KubeHttp {
     work: (attempt: Attempt) => Promise<T>,
   ): Promise<T> {
     const { clock, connection } = this.#options;
-    const { deadline = defaultDeadline } = options;
+    const deadline = this.#options.requestTimeout ?? options.deadline ?? defaultDeadline;
     const signedIn = connection.interactive ? await connection.credentials() : undefined;
     try {
       return await withDeadline(clock, deadline, options.signal, async (signal) =>

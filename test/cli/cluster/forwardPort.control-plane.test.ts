@@ -1,14 +1,23 @@
 import assert from "node:assert/strict";
+import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
+import { parse } from "yaml";
 import type { ClusterClient } from "../../../cli/cluster/ClusterClient.ts";
 import { openCluster } from "../../../cli/cluster/openCluster.ts";
 import { PodAsker } from "../../../cli/cluster/PodAsker.ts";
 import { useControlPlane } from "../../control-plane/useControlPlane.ts";
 import { eventually, patience } from "../../lab/eventually.ts";
+import { findTool } from "../../lab/findTool.ts";
+import { patientCall } from "../../lab/neverAborted.ts";
+import { SocksProxy } from "../../lab/servers/SocksProxy.ts";
 import { RecordedTerminal } from "../../lab/RecordedTerminal.ts";
 import { FakeKubelet } from "./FakeKubelet.ts";
 
 const control = await useControlPlane(import.meta.url);
+
+const microsocks = findTool("microsocks");
 
 const { signal } = new AbortController();
 
@@ -45,6 +54,30 @@ describe("a GET through port-forward", { skip: control.skip }, () => {
   test("reaches the pod's port, and resolves with its JSON", async () => {
     const answer = await api.forwardPod({ ...pod, port: 11626 }, "/info?compact=true", { signal });
     assert.deepEqual(answer, { line: "GET /info?compact=true HTTP/1.1", port: 11626 });
+  });
+
+  test("reaches many pods at once through a SOCKS proxy", { skip: microsocks.skip }, async (t) => {
+    const [proxy, directory] = [
+      await SocksProxy.start(microsocks.path),
+      await mkdtemp(join(tmpdir(), "socks-")),
+    ];
+    t.after(() => proxy.close());
+    t.after(() => rm(directory, { recursive: true }));
+    const config = parse(await readFile(control.kubeconfig, "utf8"));
+    config.clusters[0].cluster["proxy-url"] = proxy.url;
+    const kubeconfig = join(directory, "config");
+    await writeFile(kubeconfig, JSON.stringify(config));
+    const proxied = openCluster({ kubeconfig }, new RecordedTerminal()).api;
+    t.after(() => proxied.close());
+    const ports = Array.from({ length: 24 }, (_, index) => 11_000 + index);
+    const answers = await Promise.all(
+      ports.map((port) => proxied.forwardPod({ ...pod, port }, "/", patientCall)),
+    );
+    assert.deepEqual(
+      answers,
+      ports.map((port) => ({ line: "GET / HTTP/1.1", port })),
+    );
+    assert.ok(proxy.asked.length > 0);
   });
 
   test("stands in for the pod proxy, which can't reach a pod without an address", async () => {

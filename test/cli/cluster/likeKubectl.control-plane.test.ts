@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { promisify } from "node:util";
@@ -11,9 +12,14 @@ import { findBinaries } from "../../control-plane/binaries.ts";
 import { useControlPlane } from "../../control-plane/useControlPlane.ts";
 import { clusterForms, TrustServer } from "../../lab/servers/TrustServer.ts";
 import { RecordedTerminal } from "../../lab/RecordedTerminal.ts";
+import { eventually, patience } from "../../lab/eventually.ts";
+import { findTool } from "../../lab/findTool.ts";
+import { SocksProxy } from "../../lab/servers/SocksProxy.ts";
 import { ConnectProxy } from "../../lab/servers/ConnectProxy.ts";
 
 const control = await useControlPlane(import.meta.url);
+
+const microsocks = findTool("microsocks");
 
 type Environment = Readonly<Record<string, string>>;
 
@@ -167,6 +173,125 @@ describe("the command line beside kubectl", { skip: control.skip }, () => {
     await expectBoth(undefined, { KUBECONFIG, HTTPS_PROXY: proxy.url, NO_PROXY: "10.0.0.0/8,.svc" });
     const direct = await write("direct", { current: "real" });
     await expectBoth(found, { KUBECONFIG: direct, HTTPS_PROXY: "http://127.0.0.1:1" });
+  });
+
+  test("lets a SOCKS proxy resolve the server's name", { skip: microsocks.skip }, async (t) => {
+    const socks = await SocksProxy.start(microsocks.path);
+    t.after(() => socks.close());
+    const server = `https://localhost:${new URL(control.url).port}`;
+    const cluster = { server, "proxy-url": socks.url, "tls-server-name": "kubernetes.default.svc" };
+    await expectBoth(found, { KUBECONFIG: await write("socks", { cluster, current: "real" }) });
+    await eventually("the proxy has logged both", patience, () => socks.asked.length >= 2);
+    assert.deepEqual(new Set(socks.asked), new Set(["localhost"]));
+  });
+
+  test(
+    "trusts the same forms of a cluster through each kind of proxy",
+    { skip: microsocks.skip },
+    async (t) => {
+      const server = await TrustServer.start("HTTP/1.1");
+      const proxies = [
+        await SocksProxy.start(microsocks.path),
+        await ConnectProxy.start(new URL(server.url)),
+      ];
+      t.after(() => [server, ...proxies].forEach((one) => one.close()));
+      for (const { url } of proxies)
+        for (const [what, form] of Object.entries(clusterForms)) {
+          await writeFile(file("form"), server.kubeconfig(form, { "proxy-url": url }));
+          const before = server.paths.length;
+          const said = await askOurs({ KUBECONFIG: file("form") }, []);
+          assert.equal(server.paths.length === before, form.isRefused === true, `${what}, ${url}: ${said}`);
+        }
+    },
+  );
+
+  test("needs no kubeconfig with --server, --certificate-authority and --token", async () => {
+    await writeFile(file("given.pem"), control.ca);
+    const rest = ["--certificate-authority", file("given.pem"), "--token", control.token];
+    await expectBoth(found, {}, "--server", control.url, ...rest);
+    await expectBoth(found, {}, "-s", control.url, ...rest);
+    // Here kubectl would try HTTP.
+    assert.equal(serverWords.exec(await askOurs({}, ["-s", new URL(control.url).host, ...rest]))?.[0], found);
+  });
+
+  test("lets each of these options replace its part of the kubeconfig", async () => {
+    const elsewhere = { server: "https://127.0.0.1:1", "tls-server-name": "other.example" };
+    const moved = await write("moved", { cluster: elsewhere, current: "real" });
+    await expectBoth(found, { KUBECONFIG: moved }, "--server", control.url);
+    const exec = {
+      apiVersion: "client.authentication.k8s.io/v1",
+      command: "false",
+      interactiveMode: "Never",
+    };
+    for (const user of [{ token: "wrong" }, { exec }])
+      await expectBoth(
+        found,
+        { KUBECONFIG: await write("user", { user, current: "real" }) },
+        "--token",
+        control.token,
+      );
+    await writeFile(file("given.pem"), control.ca);
+    await writeFile(file("other.pem"), clusterForms["another CA"]?.ca ?? "");
+    const careless = { "certificate-authority-data": undefined, "insecure-skip-tls-verify": true };
+    for (const cluster of [{}, careless]) {
+      const KUBECONFIG = await write("trust", { cluster, current: "real" });
+      await expectBoth(found, { KUBECONFIG }, "--certificate-authority", file("given.pem"));
+      await expectBoth(undefined, { KUBECONFIG }, "--certificate-authority", file("other.pem"));
+    }
+  });
+
+  test("takes the entries that --cluster and --user name", async () => {
+    const cluster = { server: "https://127.0.0.1:1" };
+    const wrong = await write("wrong", { name: "wrong", cluster, user: { token: "x" }, current: "wrong" });
+    const KUBECONFIG = [wrong, await write("right", {})].join(delimiter);
+    await expectBoth(found, { KUBECONFIG }, "--cluster", "real", "--user", "real");
+    await expectBoth(undefined, { KUBECONFIG }, "--cluster", "real");
+    await expectBoth(undefined, { KUBECONFIG }, "--context", "real", "--user", "missing");
+    await expectBoth(found, { KUBECONFIG: file("right") }, "--cluster", "real", "--user", "real");
+  });
+
+  test("asks as a member of the groups of --as-group, in place of the kubeconfig's", async () => {
+    const user = { token: control.token, as: "jane", "as-groups": ["system:masters"] };
+    const KUBECONFIG = await write("groups", { user, current: "real" });
+    await expectBoth(refused("jane"), { KUBECONFIG }, "--as-group", "a");
+    await expectBoth(found, { KUBECONFIG }, "--as", "joe", "--as-group", "system:masters", "--as-group", "a");
+    await expectBoth(undefined, { KUBECONFIG: await write("own", { current: "real" }) }, "--as-group", "a");
+  });
+
+  test("gives up after --request-timeout, and sends an http: --server no credentials", async (t) => {
+    let heard = "";
+    const silent = createServer((socket) =>
+      socket.on("data", (data) => (heard += String(data))).on("error", () => undefined),
+    );
+    await once(silent.listen(0, "127.0.0.1"), "listening");
+    t.after(() => silent.close());
+    const server = `http://127.0.0.1:${(silent.address() as AddressInfo).port}`;
+    const KUBECONFIG = await write("timeout", { current: "real" });
+    assert.match(
+      await askOurs({ KUBECONFIG }, ["--server", server, "--request-timeout=700ms"]),
+      /\b(700 ms|0\.7 s)/,
+    );
+    await eventually("the request has arrived", patience, () => heard.includes("\r\n\r\n"));
+    assert.doesNotMatch(heard, /authorization/i);
+    for (const timeout of ["0", "30", "1m"])
+      await expectBoth(found, { KUBECONFIG }, "--request-timeout", timeout);
+    await expectBoth(undefined, { KUBECONFIG }, "--request-timeout", "soon");
+  });
+
+  test("takes these options before the command, too", async () => {
+    const terminal = new RecordedTerminal("", { KUBECONFIG: await write("lead", { current: "real" }) });
+    const options = [
+      "-s",
+      control.url,
+      "--token",
+      control.token,
+      "--user",
+      "real",
+      "--request-timeout",
+      "30",
+    ];
+    await runCommandLine([...options, "explain", "nobody"], terminal);
+    assert.equal(serverWords.exec(terminal.remarks)?.[0], found);
   });
 
   test("completes commands and options where kubectl completes, in bash, zsh and fish alike", async () => {

@@ -45,6 +45,15 @@ describe("a pod is back only when it is ready", () => {
 });
 
 describe("after Ctrl-C", () => {
+  for (const token of ["--token secret", "--token=secret"])
+    test(`the printed command does not repeat ${token}`, async () => {
+      const scene = await RolloutScene.open("abcd");
+      await scene.clock.advance(600_000);
+      const { error } = await scene.run(`--yes --restart=all ${token}`, undefined, interruptedAt(/evicted/));
+      assert.match(error, /To go on.*--token.TOKEN/);
+      assert.doesNotMatch(error, /secret/);
+    });
+
   for (const [phase, flags] of [
     ["stop", " --force"],
     ["create", " --force"],

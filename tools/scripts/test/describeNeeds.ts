@@ -11,7 +11,7 @@ async function describeControlPlane(environment: NodeJS.ProcessEnv): Promise<str
 
 /** What the integration tier will use, build or lack, a line for each. With CI=true, rejects if a tool is missing. */
 export async function describeNeeds(environment: NodeJS.ProcessEnv): Promise<readonly string[]> {
-  const tools = (["chromium", "promtool", "prometheus", "actionlint"] as const).map((name) => {
+  const tools = (["chromium", "promtool", "prometheus", "actionlint", "microsocks"] as const).map((name) => {
     const { path, skip } = findTool(name, environment);
     return `${name}: ${skip || path}`;
   });
