@@ -75,6 +75,8 @@ export const findingCodes = {
   "link-failing": "the link to another cluster has a problem",
   "server-too-old": "the API server is older than the chart supports",
   "install-forbidden": "you lack permission to create some chart resources",
+  "object-refused": "the API server refuses an object that the webhook or the provisioner creates",
+  "object-quota": "a quota has no room for an object that the webhook or the provisioner creates",
   "installed-already": "a release of the chart is already installed",
   "agent-refused": "the API server refuses a pod because of its agent",
   "pod-refused": "the API server refuses a pod even without an agent",

@@ -5,7 +5,7 @@ import { home } from "./home.ts";
 
 /** Sections of docs/troubleshooting.md, and the codes that they are about. */
 const sections: Readonly<Record<string, readonly FindingCode[]>> = {
-  "the-chart-cant-be-installed": ["server-too-old", "install-forbidden"],
+  "the-chart-cant-be-installed": ["server-too-old", "install-forbidden", "object-refused", "object-quota"],
   "the-webhook-is-not-ready": [
     "webhook-missing",
     "ca-bundle-empty",

@@ -1,3 +1,4 @@
+import { CommonMetadata } from "../lib/kube/CommonMetadata.ts";
 import { EventRecorder } from "../lib/kube/EventRecorder.ts";
 import type { KubeApi } from "../lib/kube/KubeApi.ts";
 import type { ServerVersion } from "../lib/kube/ServerVersion.ts";
@@ -20,6 +21,7 @@ import { certificateLife } from "./tls/planCertificates.ts";
 import { ServingCertificates } from "./tls/ServingCertificates.ts";
 import { WatchedLimits } from "./WatchedLimits.ts";
 import type { WebhookSettings } from "./webhookSettings.ts";
+import { withCommonMetadata } from "./withCommonMetadata.ts";
 
 export interface WebhookOptions {
   readonly settings: WebhookSettings;
@@ -48,7 +50,7 @@ interface Admission {
  * provisioner, a controller with its own election (provision/Provisioner.ts). Either may be turned off.
  */
 export class Webhook {
-  readonly #options: WebhookOptions;
+  readonly #options: WebhookOptions & { readonly common: CommonMetadata };
   /** Undefined if only an admission policy injects. */
   readonly #admission: Admission | undefined;
   readonly #provisioner: Provisioner | undefined;
@@ -58,7 +60,9 @@ export class Webhook {
   /** When the served certificate expires, in milliseconds since 1970. */
   #expiresAt: number | undefined;
 
-  constructor(options: WebhookOptions) {
+  constructor(given: WebhookOptions) {
+    const common = new CommonMetadata(given.settings.common);
+    const options = { ...given, api: withCommonMetadata(given.api, common), common };
     this.#options = options;
     const { settings, api, clock, log, metrics, serverVersion } = options;
     const controller = "peer-discovery.stellar.org/webhook";

@@ -1,4 +1,5 @@
 import { annotations, labels, prefix } from "../lib/contract/names.ts";
+import { keptStamp } from "../lib/kube/CommonMetadata.ts";
 import type { ConfigMap } from "../lib/kube/KubeObject.ts";
 import { type FieldTree, type KeptFields, keptMetadata } from "../lib/kube/keepFields.ts";
 import { keepAgentVariables } from "./inject/changedSettings.ts";
@@ -89,7 +90,7 @@ export const keptFields: KeptFields = {
   NetworkPolicy: {
     characters: 64 * 1024,
     fields: {
-      metadata: { ...keptMetadata, labels: true, ownerReferences: { uid: true } },
+      metadata: { ...keptMetadata, labels: true, annotations: keptStamp, ownerReferences: { uid: true } },
       spec: { podSelector: true, policyTypes: true, egress: true },
     },
   },
@@ -97,7 +98,7 @@ export const keptFields: KeptFields = {
   Service: {
     characters: 64 * 1024,
     fields: {
-      metadata: { ...keptMetadata, labels: true },
+      metadata: { ...keptMetadata, labels: true, annotations: keptStamp },
       spec: {
         selector: true,
         publishNotReadyAddresses: true,

@@ -1,4 +1,5 @@
 import { agentVariables } from "../lib/contract/settings/agentVariables.ts";
+import { commonVariables } from "../lib/contract/settings/commonVariables.ts";
 import { readSettings, setting, type SettingsOf } from "../lib/contract/settings/readSettings.ts";
 import {
   choice,
@@ -94,6 +95,7 @@ export const webhookVariables = {
     "time that a terminating replica goes on serving",
     "5s",
   ),
+  common: commonVariables,
   provisioner: {
     enabled: setting("PROVISIONER_ENABLED", flag, "copy the list and bind the agents' roles", "true"),
     lease: setting(

@@ -16,8 +16,10 @@ nameOverride: ""
 fullnameOverride: ""
 # Installs into this namespace, such as stellar-system, instead of the release's. The namespace must exist.
 namespaceOverride: ""
-# Labels for all of the chart's objects, such as { team: core }.
+# Labels for all of the chart's objects and those that the webhook and the provisioner create, such as { team: core }.
 commonLabels: {}
+# Annotations for the same objects, such as { owner: core@example.com }.
+commonAnnotations: {}
 
 # What adds agents to pods: webhook, policy (the API server itself, from Kubernetes 1.36), or both while you change
 # from one to the other.

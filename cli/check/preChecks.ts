@@ -19,6 +19,7 @@ import { observeServices } from "../drain/observeDrain.ts";
 import { serviceFindings } from "../drain/serviceFindings.ts";
 import { type Finding, notVisible } from "../Finding.ts";
 import { checkAdmission, type Site } from "./checkAdmission.ts";
+import { checkObjects } from "./checkObjects.ts";
 
 /** The result of one check. No findings means that it passed. */
 export interface Check {
@@ -179,6 +180,7 @@ export async function preChecks(site: Site): Promise<readonly Check[]> {
     "your permissions to install the chart": checkRights,
     "other releases of the chart": checkInstallations,
     [`policies, limits and quotas of namespace ${site.namespace}`]: checkAdmission,
+    "the objects that the webhook and the provisioner create": checkObjects,
     [`NetworkPolicies of namespace ${site.namespace}`]: checkNetwork,
     [`ports of validators in namespace ${site.namespace}`]: checkPorts,
   };

@@ -81,6 +81,8 @@ export const annotations = {
   injectedVersion: "peer-discovery.stellar.org/injected-version",
   /** On a StellarNode (or, with source `endpointslices`, a Service): `pod`, `external`, `IPv4` or `IPv4:port`. */
   advertiseAddress: "peer-discovery.stellar.org/advertise-address",
+  /** On objects that the webhook or the provisioner created: which of the chart's common labels and annotations they got. */
+  commonMetadata: "peer-discovery.stellar.org/common-metadata",
 
   /** On the ConfigMap: the epoch, the writer's Lease identity, the revision, and SHA-256 of peers.json in hex. */
   epoch: "peer-discovery.stellar.org/epoch",

@@ -73,7 +73,15 @@ export const folders: readonly Folder[] = [
     path: "cli",
     holds:
       "`inject`, `explain`, `status`, `check`, `rollout`, `link`, `dashboard`, `bug-report`, and smaller commands",
-    mayImport: ["lib/*", "webhook/inject", "webhook/policy", "webhook/provision/survey", "cli/page"],
+    mayImport: [
+      "lib/*",
+      "webhook",
+      "webhook/inject",
+      "webhook/policy",
+      "webhook/provision",
+      "webhook/provision/survey",
+      "cli/page",
+    ],
   },
   { path: "cli/page", holds: "the dashboard in the browser", mayImport: ["lib/contract"] },
 ];

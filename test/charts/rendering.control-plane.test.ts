@@ -196,6 +196,22 @@ describe("the chart renders", { skip: control.skip }, () => {
     await assert.rejects(kinds("1.27.0"), /1\.28/);
   });
 
+  it("the common annotations on every object, below an object's own", async () => {
+    const common = ["commonAnnotations.owner=core", "service.annotations.owner=own"];
+    const values = [...(valueSets["everything"] ?? []), ...common];
+    const other = [...common, "injection=both", "webhook.tls.source=cert-manager"];
+    for (const { objects } of [
+      await renderChart(control, { values }),
+      await renderChart(control, { values: other }),
+    ])
+      assert.deepEqual(
+        objects
+          .filter(({ metadata }) => metadata.annotations?.["owner"] !== "core")
+          .map(({ kind, metadata }) => `${kind} ${metadata.annotations?.["owner"]}`),
+        ["Service own"],
+      );
+  });
+
   it("objects that Argo CD keeps, too, wherever Helm is told to", async () => {
     const { objects } = await renderChart(control, { values: ["injection=both"] });
     const kept = objects.flatMap(({ metadata: { annotations = {} } }) =>

@@ -1,3 +1,4 @@
+import { CommonMetadata } from "../../lib/kube/CommonMetadata.ts";
 import type { LinkStatus } from "../../lib/contract/status/LinkStatus.ts";
 import type { ProvisionError } from "../../lib/contract/status/ProvisionError.ts";
 import { defaultElectionTiming } from "../../lib/kube/election/electionTiming.ts";
@@ -38,6 +39,8 @@ export interface ProvisionerOptions {
     WebhookSettings,
     "injection" | "pod" | "policyParameter" | "provisioner" | "roles" | "webhookEnabled"
   >;
+  /** What `api` adds to each write; nothing by default. */
+  readonly common?: CommonMetadata;
   readonly metrics: ProvisionMetrics;
   readonly events: Pick<EventRecorder, "record">;
   /** The API server's minor version; undefined while unknown. */
@@ -84,7 +87,12 @@ export class Provisioner {
     const { injection, provisioner, roles } = settings;
     const heartbeat = new Heartbeat("provisioner", clock, 60_000);
     this.#options = options;
-    this.#settings = { ...injection, roles, apiPorts: provisioner.apiPorts };
+    this.#settings = {
+      ...injection,
+      roles,
+      apiPorts: provisioner.apiPorts,
+      common: options.common ?? new CommonMetadata(),
+    };
     this.#electionHeartbeat = new Heartbeat("election", clock, 15_000);
     this.#reconcileHeartbeat = heartbeat;
     this.#report = new ProvisionReport(log, events);

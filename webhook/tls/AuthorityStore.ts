@@ -1,4 +1,5 @@
 import { ApiError } from "../../lib/kube/ApiError.ts";
+import type { CommonMetadata } from "../../lib/kube/CommonMetadata.ts";
 import type { KubeApi } from "../../lib/kube/KubeApi.ts";
 import type { Secret } from "../../lib/kube/KubeObject.ts";
 import { Reflector } from "../../lib/kube/reflector/Reflector.ts";
@@ -11,6 +12,8 @@ import { certificateLife, planAuthority } from "./planCertificates.ts";
 
 export interface AuthorityStoreOptions {
   readonly api: KubeApi;
+  /** What `api` adds to each write; nothing by default. */
+  readonly common?: CommonMetadata;
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Log;
@@ -48,6 +51,7 @@ export class AuthorityStore {
   readonly #options: AuthorityStoreOptions;
   readonly #reflector: Reflector<Secret>;
   #lastGood: CertificateAuthority | undefined;
+  #isLabeled = false;
 
   constructor(options: AuthorityStoreOptions) {
     const { api, clock, random, secret, onChange, onFailure } = options;
@@ -85,7 +89,24 @@ export class AuthorityStore {
     const reading = readAuthority(secret, now);
     if (!reading.ok) return this.#restore(secret, reading.problem, signal);
     this.#adopt(reading.authority);
-    return this.#rotate(secret, reading.authority, now, signal);
+    const authority = await this.#rotate(secret, reading.authority, now, signal);
+    if (authority === reading.authority) await this.#label(secret, signal);
+    return authority;
+  }
+
+  /**
+   * Brings the Secret's common labels and annotations up to date. It does so once, because replicas with different
+   * settings run side by side during an upgrade. A refusal must not keep the webhook from serving.
+   */
+  async #label(secret: Secret, signal: AbortSignal): Promise<void> {
+    const { api, common } = this.#options;
+    try {
+      if (!this.#isLabeled && common?.isOn(secret) === false) await api.update(secret, { signal });
+      this.#isLabeled = true;
+    } catch (error) {
+      if (!(error instanceof ApiError)) throw error;
+      this.#isLabeled = !error.transient && error.status !== 409;
+    }
   }
 
   async #restore(

@@ -8,6 +8,7 @@ nameOverride: ""
 fullnameOverride: ""
 namespaceOverride: ""
 commonLabels: {}
+commonAnnotations: {}
 injection: webhook
 replicas: 2
 namespaceSelector: {}

@@ -17,6 +17,8 @@
   (list "DRAIN_DELAY" (ternary "1s" .Values.webhook.drainDelay (eq (include "spd.preStopSleep" .) "true")))
   (list "NAMESPACE_SELECTOR" (include "spd.namespaceSelector" . | fromYaml | include "spd.selectorText"))
   (list "POD_SELECTOR" (include "spd.selectorText" .Values.webhook.objectSelector))
+  (list "COMMON_LABELS" (include "spd.jsonVariable" .Values.commonLabels))
+  (list "COMMON_ANNOTATIONS" (include "spd.jsonVariable" .Values.commonAnnotations))
   (list "PROVISIONER_ENABLED" .Values.provisioner.enabled)
   (list "PROVISIONER_LEASE" .Values.provisioner.lease)
   (list "AGENT_API_PORTS" (include "spd.apiPorts" .))

@@ -38,6 +38,22 @@ app.kubernetes.io/component: webhook
 {{- toYaml (merge $own .Values.commonLabels) -}}
 {{- end -}}
 
+{{/* A list: the root, and the object's own annotations if it has any. Begins a line of its own under `metadata`. */}}
+{{- define "spd.annotations" -}}
+{{- $all := dict -}}
+{{- range append (rest .) (first .).Values.commonAnnotations | reverse -}}
+{{- range $name, $value := . }}{{ $_ := set $all $name $value }}{{ end -}}
+{{- end -}}
+{{- with $all -}}
+{{- dict "annotations" . | toYaml | nindent 2 -}}
+{{- end -}}
+{{- end -}}
+
+{{/* A map as the value of an environment variable: JSON without `$`, which the kubelet expands. */}}
+{{- define "spd.jsonVariable" -}}
+{{- default (dict) . | toJson | replace "$" "\\u0024" -}}
+{{- end -}}
+
 {{/*
 A dict: root, program (agent or webhook) and image (registry, repository, tag, digest). What is not given is the release's. It
 stands in Chart.yaml, not in the values: with --reuse-values the new chart would get the old images.

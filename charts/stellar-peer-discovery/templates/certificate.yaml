@@ -12,6 +12,7 @@ metadata:
   labels:
     {{- include "spd.labels" $ | nindent 4 }}
     app.kubernetes.io/component: webhook
+  {{- include "spd.annotations" (list $) }}
 spec:
   selfSigned: {}
 ---
@@ -23,6 +24,7 @@ metadata:
   labels:
     {{- include "spd.labels" $ | nindent 4 }}
     app.kubernetes.io/component: webhook
+  {{- include "spd.annotations" (list $) }}
 spec:
   isCA: true
   commonName: {{ printf "%s CA" $fullname | trunc 64 }}
@@ -49,6 +51,7 @@ metadata:
   labels:
     {{- include "spd.labels" $ | nindent 4 }}
     app.kubernetes.io/component: webhook
+  {{- include "spd.annotations" (list $) }}
 spec:
   ca:
     secretName: {{ $fullname }}-issuer
@@ -62,6 +65,7 @@ metadata:
   labels:
     {{- include "spd.labels" $ | nindent 4 }}
     app.kubernetes.io/component: webhook
+  {{- include "spd.annotations" (list $) }}
 spec:
   secretName: {{ $fullname }}-tls
   dnsNames:

@@ -13,6 +13,7 @@ metadata:
   labels:
     {{- toYaml $labels | nindent 4 }}
     app.kubernetes.io/component: webhook
+  {{- include "spd.annotations" (list $) }}
 spec:
   replicas: {{ .Values.replicas }}
   revisionHistoryLimit: {{ .Values.revisionHistoryLimit }}
@@ -41,7 +42,7 @@ spec:
         {{- /* The API server is in no mesh, whose proxies would refuse its calls where mTLS is strict. */}}
         {{- $outside := dict "sidecar.istio.io/inject" "false" "istio.io/dataplane-mode" "none" "kuma.io/sidecar-injection" "disabled" }}
         {{- toYaml (merge (include "spd.selectorLabels" . | fromYaml) (dict "peer-discovery.stellar.org/webhook" "true") .Values.podLabels .Values.commonLabels $outside) | nindent 8 }}
-      {{- with .Values.podAnnotations }}
+      {{- with merge (dict) .Values.podAnnotations .Values.commonAnnotations }}
       annotations:
         {{- toYaml . | nindent 8 }}
       {{- end }}

@@ -12,6 +12,7 @@ metadata:
   labels:
     {{- include "spd.labels" . | nindent 4 }}
     app.kubernetes.io/component: fencing
+  {{- include "spd.annotations" (list $) }}
 spec:
   failurePolicy: Fail
   paramKind:
@@ -125,6 +126,7 @@ metadata:
   labels:
     {{- include "spd.labels" . | nindent 4 }}
     app.kubernetes.io/component: fencing
+  {{- include "spd.annotations" (list $) }}
 spec:
   policyName: {{ $fullname }}-peers
   validationActions: [Deny]
@@ -144,6 +146,7 @@ metadata:
   labels:
     {{- include "spd.labels" . | nindent 4 }}
     app.kubernetes.io/component: fencing
+  {{- include "spd.annotations" (list $) }}
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -216,6 +219,7 @@ metadata:
   labels:
     {{- include "spd.labels" . | nindent 4 }}
     app.kubernetes.io/component: fencing
+  {{- include "spd.annotations" (list $) }}
 spec:
   policyName: {{ $fullname }}-lease
   validationActions: [Deny]
@@ -233,6 +237,7 @@ metadata:
   labels:
     {{- include "spd.labels" . | nindent 4 }}
     app.kubernetes.io/component: fencing
+  {{- include "spd.annotations" (list $) }}
 spec:
   failurePolicy: Ignore
   matchConstraints:
@@ -266,6 +271,7 @@ metadata:
   labels:
     {{- include "spd.labels" . | nindent 4 }}
     app.kubernetes.io/component: fencing
+  {{- include "spd.annotations" (list $) }}
 spec:
   policyName: {{ $fullname }}-events
   validationActions: [Deny]
@@ -285,8 +291,7 @@ metadata:
   labels:
     {{- include "spd.labels" . | nindent 4 }}
     app.kubernetes.io/component: fencing
-  annotations:
-    {{- include "spd.keptAnnotations" . | nindent 4 }}
+  {{- include "spd.annotations" (list $ (include "spd.keptAnnotations" $ | fromYaml)) }}
 spec:
   failurePolicy: Ignore
   paramKind:
@@ -309,8 +314,7 @@ metadata:
   labels:
     {{- include "spd.labels" . | nindent 4 }}
     app.kubernetes.io/component: fencing
-  annotations:
-    {{- include "spd.keptAnnotations" . | nindent 4 }}
+  {{- include "spd.annotations" (list $ (include "spd.keptAnnotations" $ | fromYaml)) }}
 spec:
   policyName: {{ $kept }}
   validationActions: [Audit]

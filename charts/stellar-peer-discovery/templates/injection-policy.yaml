@@ -10,6 +10,7 @@ metadata:
   labels:
     {{- include "spd.labels" . | nindent 4 }}
     app.kubernetes.io/component: injection
+  {{- include "spd.annotations" (list $) }}
 data:
   VERSION: {{ .Chart.AppVersion | quote }}
   {{- range include "spd.environment" . | fromYamlArray }}
@@ -25,6 +26,7 @@ metadata:
   labels:
     {{- include "spd.labels" . | nindent 4 }}
     app.kubernetes.io/component: injection
+  {{- include "spd.annotations" (list $) }}
 spec:
   failurePolicy: {{ .Values.webhook.failurePolicy }}
   # Another policy or webhook may add containers after this one.
@@ -39,6 +41,7 @@ metadata:
   labels:
     {{- include "spd.labels" . | nindent 4 }}
     app.kubernetes.io/component: injection
+  {{- include "spd.annotations" (list $) }}
 spec:
   policyName: {{ $fullname }}
   paramRef:
@@ -54,6 +57,7 @@ metadata:
   labels:
     {{- include "spd.labels" . | nindent 4 }}
     app.kubernetes.io/component: injection
+  {{- include "spd.annotations" (list $) }}
 spec:
   failurePolicy: Ignore
   {{- include "spd.injectionMatches" . | nindent 2 }}
@@ -66,6 +70,7 @@ metadata:
   labels:
     {{- include "spd.labels" . | nindent 4 }}
     app.kubernetes.io/component: injection
+  {{- include "spd.annotations" (list $) }}
 spec:
   policyName: {{ $fullname }}-injection
   validationActions: [Warn]
@@ -83,6 +88,7 @@ metadata:
   labels:
     {{- include "spd.labels" . | nindent 4 }}
     app.kubernetes.io/component: fencing
+  {{- include "spd.annotations" (list $) }}
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -121,6 +127,7 @@ metadata:
   labels:
     {{- include "spd.labels" . | nindent 4 }}
     app.kubernetes.io/component: fencing
+  {{- include "spd.annotations" (list $) }}
 spec:
   policyName: {{ $fullname }}-parameter
   validationActions: [Deny]
@@ -137,8 +144,7 @@ metadata:
   labels:
     {{- include "spd.labels" $ | nindent 4 }}
     app.kubernetes.io/component: fencing
-  annotations:
-    {{- include "spd.keptAnnotations" $ | nindent 4 }}
+  {{- include "spd.annotations" (list $ (include "spd.keptAnnotations" $ | fromYaml)) }}
 spec:
   failurePolicy: Ignore
   paramKind:
@@ -169,8 +175,7 @@ metadata:
   labels:
     {{- include "spd.labels" $ | nindent 4 }}
     app.kubernetes.io/component: fencing
-  annotations:
-    {{- include "spd.keptAnnotations" $ | nindent 4 }}
+  {{- include "spd.annotations" (list $ (include "spd.keptAnnotations" $ | fromYaml)) }}
 spec:
   policyName: {{ $kept }}
   {{- if eq $kind "Validating" }}

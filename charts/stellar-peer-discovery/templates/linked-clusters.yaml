@@ -11,6 +11,7 @@ metadata:
     {{- include "spd.labels" $ | nindent 4 }}
     app.kubernetes.io/component: linked-cluster
     peer-discovery.stellar.org/cluster: {{ . | quote }}
+  {{- include "spd.annotations" (list $) }}
 spec:
   clusterIP: None
   ports:
@@ -28,6 +29,7 @@ metadata:
   labels:
     {{- include "spd.labels" . | nindent 4 }}
     app.kubernetes.io/component: fencing
+  {{- include "spd.annotations" (list $) }}
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -73,6 +75,7 @@ metadata:
   labels:
     {{- include "spd.labels" . | nindent 4 }}
     app.kubernetes.io/component: fencing
+  {{- include "spd.annotations" (list $) }}
 spec:
   policyName: {{ $fullname }}-links
   validationActions: [Deny]

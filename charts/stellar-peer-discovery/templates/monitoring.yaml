@@ -10,6 +10,7 @@ metadata:
   namespace: {{ include "spd.namespace" $ }}
   labels:
     {{- toYaml (merge (include "spd.labels" $ | fromYaml) .labels) | nindent 4 }}
+  {{- include "spd.annotations" (list $) }}
 spec:
   namespaceSelector:
     matchNames: [{{ include "spd.namespace" $ }}]
@@ -38,6 +39,7 @@ metadata:
   namespace: {{ include "spd.namespace" $ }}
   labels:
     {{- toYaml (merge (include "spd.labels" $ | fromYaml) .labels) | nindent 4 }}
+  {{- include "spd.annotations" (list $) }}
 spec:
   namespaceSelector:
     any: true
@@ -100,6 +102,7 @@ metadata:
   namespace: {{ include "spd.namespace" $ }}
   labels:
     {{- toYaml (merge (include "spd.labels" $ | fromYaml) .labels) | nindent 4 }}
+  {{- include "spd.annotations" (list $) }}
 spec:
   groups:
     - name: {{ $fullname }}
@@ -439,10 +442,7 @@ metadata:
   namespace: {{ include "spd.namespace" $ }}
   labels:
     {{- toYaml (merge (include "spd.labels" $ | fromYaml) .labels) | nindent 4 }}
-  {{- with merge (ternary (dict) (dict "grafana_folder" .folder) (empty .folder)) .annotations }}
-  annotations:
-    {{- toYaml . | nindent 4 }}
-  {{- end }}
+  {{- include "spd.annotations" (list $ (merge (ternary (dict) (dict "grafana_folder" .folder) (empty .folder)) .annotations)) }}
 data:
   stellar-peer-discovery.json: |-
     {{- $.Files.Get "dashboards/stellar-peer-discovery.json" | trim | nindent 4 }}

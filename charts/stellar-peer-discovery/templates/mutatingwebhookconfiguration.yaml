@@ -10,14 +10,12 @@ metadata:
   labels:
     {{- include "spd.labels" . | nindent 4 }}
     app.kubernetes.io/component: webhook
+  {{- include "spd.annotations" (list $) }}
   {{- $injector := dict }}
   {{- if eq .Values.webhook.tls.source "cert-manager" }}
   {{- $injector = dict "cert-manager.io/inject-ca-from" (printf "%s/%s" (include "spd.namespace" .) (include "spd.fullname" .)) }}
   {{- end }}
-  {{- with merge $injector .Values.webhook.annotations }}
-  annotations:
-    {{- toYaml . | nindent 4 }}
-  {{- end }}
+  {{- include "spd.annotations" (list $ (merge $injector .Values.webhook.annotations)) }}
 webhooks:
   - name: inject.peer-discovery.stellar.org
     clientConfig:

@@ -8,6 +8,7 @@ metadata:
   labels:
     {{- include "spd.labels" . | nindent 4 }}
     app.kubernetes.io/component: webhook
+  {{- include "spd.annotations" (list $) }}
 spec:
   podSelector:
     matchLabels:

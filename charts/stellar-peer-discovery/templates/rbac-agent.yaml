@@ -8,6 +8,7 @@ metadata:
   labels:
     {{- include "spd.labels" . | nindent 4 }}
     app.kubernetes.io/component: agent
+  {{- include "spd.annotations" (list $) }}
 rules:
   # Find validators.
   - apiGroups: [stellar.org]
@@ -35,6 +36,7 @@ metadata:
   labels:
     {{- include "spd.labels" . | nindent 4 }}
     app.kubernetes.io/component: agent
+  {{- include "spd.annotations" (list $) }}
 rules:
   # Report on its own pod.
   - apiGroups: [events.k8s.io]
@@ -55,6 +57,7 @@ metadata:
   labels:
     {{- include "spd.labels" $ | nindent 4 }}
     app.kubernetes.io/component: agent
+  {{- include "spd.annotations" (list $) }}
 rules:
   # Publish the list as leader.
   - apiGroups: [""]

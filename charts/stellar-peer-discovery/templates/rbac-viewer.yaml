@@ -6,6 +6,7 @@ metadata:
   labels:
     {{- include "spd.labels" . | nindent 4 }}
     app.kubernetes.io/component: viewer
+  {{- include "spd.annotations" (list $) }}
 rules:
   # Find releases.
   - apiGroups: [admissionregistration.k8s.io]
@@ -69,6 +70,7 @@ metadata:
   labels:
     {{- include "spd.labels" . | nindent 4 }}
     app.kubernetes.io/component: viewer
+  {{- include "spd.annotations" (list $) }}
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole

@@ -8,6 +8,7 @@ metadata:
   labels:
     {{- include "spd.labels" . | nindent 4 }}
     app.kubernetes.io/component: webhook
+  {{- include "spd.annotations" (list $) }}
 rules:
   {{- if eq (include "spd.certificateSource" .) "own" }}
   # With webhook.tls.source own: write its caBundle.
@@ -99,6 +100,7 @@ metadata:
   labels:
     {{- include "spd.labels" . | nindent 4 }}
     app.kubernetes.io/component: webhook
+  {{- include "spd.annotations" (list $) }}
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -116,6 +118,7 @@ metadata:
   labels:
     {{- include "spd.labels" . | nindent 4 }}
     app.kubernetes.io/component: webhook
+  {{- include "spd.annotations" (list $) }}
 rules:
   {{- if eq (include "spd.certificateSource" .) "own" }}
   # With webhook.tls.source own: create the CA.
@@ -182,6 +185,7 @@ metadata:
   labels:
     {{- include "spd.labels" . | nindent 4 }}
     app.kubernetes.io/component: webhook
+  {{- include "spd.annotations" (list $) }}
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -201,6 +205,7 @@ metadata:
   labels:
     {{- include "spd.labels" . | nindent 4 }}
     app.kubernetes.io/component: fencing
+  {{- include "spd.annotations" (list $) }}
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -261,6 +266,7 @@ metadata:
   labels:
     {{- include "spd.labels" . | nindent 4 }}
     app.kubernetes.io/component: fencing
+  {{- include "spd.annotations" (list $) }}
 spec:
   policyName: {{ $fullname }}-creations
   validationActions: [Deny]
@@ -273,6 +279,7 @@ metadata:
   labels:
     {{- include "spd.labels" . | nindent 4 }}
     app.kubernetes.io/component: fencing
+  {{- include "spd.annotations" (list $) }}
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -330,6 +337,7 @@ metadata:
   labels:
     {{- include "spd.labels" . | nindent 4 }}
     app.kubernetes.io/component: fencing
+  {{- include "spd.annotations" (list $) }}
 spec:
   policyName: {{ $fullname }}-bindings
   validationActions: [Deny]

@@ -7,10 +7,7 @@ metadata:
   labels:
     {{- include "spd.labels" . | nindent 4 }}
     app.kubernetes.io/component: webhook
-  {{- with .Values.service.annotations }}
-  annotations:
-    {{- toYaml . | nindent 4 }}
-  {{- end }}
+  {{- include "spd.annotations" (list $ .Values.service.annotations) }}
 spec:
   type: ClusterIP
   {{- with .Values.service.ipFamilyPolicy }}

@@ -6,9 +6,6 @@ metadata:
   namespace: {{ include "spd.namespace" . }}
   labels:
     {{- include "spd.labels" . | nindent 4 }}
-  {{- with .Values.serviceAccount.annotations }}
-  annotations:
-    {{- toYaml . | nindent 4 }}
-  {{- end }}
+  {{- include "spd.annotations" (list $ .Values.serviceAccount.annotations) }}
 automountServiceAccountToken: false
 {{- end }}

@@ -7,5 +7,6 @@ metadata:
   labels:
     {{- include "spd.labels" . | nindent 4 }}
     app.kubernetes.io/component: static-peers
+  {{- include "spd.annotations" (list $) }}
 data:
   staticPeers: {{ join "\n" .Values.agent.discovery.staticPeers | quote }}

@@ -539,6 +539,10 @@ spec:
               value: "peer-discovery.stellar.org/injection=enabled,kubernetes.io/metadata.name notin (kube-system,kube-public,kube-node-lease),control-plane notin (true),kubernetes.azure.com/managedby notin (aks)"
             - name: POD_SELECTOR
               value: ""
+            - name: COMMON_LABELS
+              value: "{}"
+            - name: COMMON_ANNOTATIONS
+              value: "{}"
             - name: PROVISIONER_ENABLED
               value: "true"
             - name: PROVISIONER_LEASE
@@ -1080,9 +1084,9 @@ metadata:
     helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: fencing
   annotations:
-    helm.sh/resource-policy: keep
-    argocd.argoproj.io/sync-options: Prune=false
     argocd.argoproj.io/compare-options: IgnoreExtraneous
+    argocd.argoproj.io/sync-options: Prune=false
+    helm.sh/resource-policy: keep
 spec:
   failurePolicy: Ignore
   paramKind:
@@ -1375,9 +1379,9 @@ metadata:
     helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: fencing
   annotations:
-    helm.sh/resource-policy: keep
-    argocd.argoproj.io/sync-options: Prune=false
     argocd.argoproj.io/compare-options: IgnoreExtraneous
+    argocd.argoproj.io/sync-options: Prune=false
+    helm.sh/resource-policy: keep
 spec:
   policyName: stellar-peers-lease-watch.stellar-system.stellar-peer-discovery
   validationActions: [Audit]

@@ -1604,6 +1604,10 @@ spec:
               value: "peer-discovery.stellar.org/injection=enabled,tenant=blue,kubernetes.io/metadata.name notin (kube-system,kube-public,kube-node-lease),control-plane notin (true),kubernetes.azure.com/managedby notin (aks),!batch"
             - name: POD_SELECTOR
               value: ""
+            - name: COMMON_LABELS
+              value: "{\"team\":\"core\"}"
+            - name: COMMON_ANNOTATIONS
+              value: "{}"
             - name: PROVISIONER_ENABLED
               value: "true"
             - name: PROVISIONER_LEASE
@@ -2633,9 +2637,9 @@ metadata:
     team: core
     app.kubernetes.io/component: fencing
   annotations:
-    helm.sh/resource-policy: keep
-    argocd.argoproj.io/sync-options: Prune=false
     argocd.argoproj.io/compare-options: IgnoreExtraneous
+    argocd.argoproj.io/sync-options: Prune=false
+    helm.sh/resource-policy: keep
 spec:
   failurePolicy: Ignore
   paramKind:
@@ -2938,9 +2942,9 @@ metadata:
     team: core
     app.kubernetes.io/component: fencing
   annotations:
-    helm.sh/resource-policy: keep
-    argocd.argoproj.io/sync-options: Prune=false
     argocd.argoproj.io/compare-options: IgnoreExtraneous
+    argocd.argoproj.io/sync-options: Prune=false
+    helm.sh/resource-policy: keep
 spec:
   policyName: stellar-peers-lease-watch.stellar-system.stellar-peer-discovery
   validationActions: [Audit]

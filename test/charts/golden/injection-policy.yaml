@@ -566,6 +566,10 @@ spec:
               value: "peer-discovery.stellar.org/injection=enabled,kubernetes.io/metadata.name notin (kube-system,kube-public,kube-node-lease),control-plane notin (true),kubernetes.azure.com/managedby notin (aks)"
             - name: POD_SELECTOR
               value: ""
+            - name: COMMON_LABELS
+              value: "{}"
+            - name: COMMON_ANNOTATIONS
+              value: "{}"
             - name: PROVISIONER_ENABLED
               value: "true"
             - name: PROVISIONER_LEASE
@@ -1161,9 +1165,9 @@ metadata:
     helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: fencing
   annotations:
-    helm.sh/resource-policy: keep
-    argocd.argoproj.io/sync-options: Prune=false
     argocd.argoproj.io/compare-options: IgnoreExtraneous
+    argocd.argoproj.io/sync-options: Prune=false
+    helm.sh/resource-policy: keep
 spec:
   failurePolicy: Ignore
   paramKind:
@@ -1216,9 +1220,9 @@ metadata:
     helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: fencing
   annotations:
-    helm.sh/resource-policy: keep
-    argocd.argoproj.io/sync-options: Prune=false
     argocd.argoproj.io/compare-options: IgnoreExtraneous
+    argocd.argoproj.io/sync-options: Prune=false
+    helm.sh/resource-policy: keep
 spec:
   policyName: stellar-peers-parameter-watch.stellar-system.stellar-peer-discovery
   paramRef:
@@ -1557,9 +1561,9 @@ metadata:
     helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: fencing
   annotations:
-    helm.sh/resource-policy: keep
-    argocd.argoproj.io/sync-options: Prune=false
     argocd.argoproj.io/compare-options: IgnoreExtraneous
+    argocd.argoproj.io/sync-options: Prune=false
+    helm.sh/resource-policy: keep
 spec:
   failurePolicy: Ignore
   paramKind:
@@ -2103,9 +2107,9 @@ metadata:
     helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: fencing
   annotations:
-    helm.sh/resource-policy: keep
-    argocd.argoproj.io/sync-options: Prune=false
     argocd.argoproj.io/compare-options: IgnoreExtraneous
+    argocd.argoproj.io/sync-options: Prune=false
+    helm.sh/resource-policy: keep
 spec:
   failurePolicy: Ignore
   paramKind:
@@ -2398,9 +2402,9 @@ metadata:
     helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: fencing
   annotations:
-    helm.sh/resource-policy: keep
-    argocd.argoproj.io/sync-options: Prune=false
     argocd.argoproj.io/compare-options: IgnoreExtraneous
+    argocd.argoproj.io/sync-options: Prune=false
+    helm.sh/resource-policy: keep
 spec:
   policyName: stellar-peers-lease-watch.stellar-system.stellar-peer-discovery
   validationActions: [Audit]
@@ -2461,9 +2465,9 @@ metadata:
     helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: fencing
   annotations:
-    helm.sh/resource-policy: keep
-    argocd.argoproj.io/sync-options: Prune=false
     argocd.argoproj.io/compare-options: IgnoreExtraneous
+    argocd.argoproj.io/sync-options: Prune=false
+    helm.sh/resource-policy: keep
 spec:
   policyName: stellar-peers-parameter-watch.stellar-system.stellar-peer-discovery
   validationActions: [Audit]

@@ -553,6 +553,10 @@ spec:
               value: "peer-discovery.stellar.org/injection=enabled,kubernetes.io/metadata.name notin (kube-system,kube-public,kube-node-lease),control-plane notin (true),kubernetes.azure.com/managedby notin (aks)"
             - name: POD_SELECTOR
               value: ""
+            - name: COMMON_LABELS
+              value: "{}"
+            - name: COMMON_ANNOTATIONS
+              value: "{}"
             - name: PROVISIONER_ENABLED
               value: "true"
             - name: PROVISIONER_LEASE

@@ -16,7 +16,7 @@ async function check(
   const all = ["check", "--pre", "--kubeconfig", control.kubeconfig, "-o", "json", ...args];
   const code = await runCommandLine(all, terminal);
   const checks = JSON.parse(terminal.output) as readonly Check[];
-  assert.equal(checks.length, 6);
+  assert.equal(checks.length, 7);
   return {
     code,
     found: checks.flatMap(({ findings }) => findings.map((one) => `${one.severity} ${one.code}`)),
@@ -104,6 +104,62 @@ describe("check --pre on a real API server", { skip: control.skip }, () => {
     await eventually("the policy counts", patience, async () =>
       (await check("-n", namespace)).found.includes("problem agent-refused"),
     );
+  });
+
+  test("finds a quota without room for the provisioner's Services, but not for those that exist", async () => {
+    const namespace = await control.namespace("services");
+    const metadata = { namespace, name: "services" };
+    const setQuota = async (most: string, used: string): Promise<void> => {
+      const hard = { services: most };
+      await apply({ apiVersion: "v1", kind: "ResourceQuota", metadata, spec: { hard } });
+      // No quota controller runs here.
+      const status = JSON.stringify({ status: { hard, used: { services: used } } });
+      await control.kubectl([
+        "patch",
+        "quota",
+        "services",
+        "-n",
+        namespace,
+        "--subresource=status",
+        "--type=merge",
+        "-p",
+        status,
+      ]);
+    };
+    const finds = (what: string, ...expected: readonly string[]) =>
+      eventually(what, patience, async () => (await check("-n", namespace)).found.join() === expected.join());
+    await setQuota("2", "2");
+    await finds("a full quota", "problem object-quota");
+    await setQuota("3", "2");
+    await finds("room for one Service");
+    await apply({
+      apiVersion: "v1",
+      kind: "Pod",
+      metadata: {
+        namespace,
+        name: "v",
+        labels: { [labels.nodeType]: "Validator", [labels.network]: "testnet" },
+      },
+      spec: { containers: [{ name: "core", image: "core:1" }] },
+    });
+    await finds("no room for a second", "problem object-quota");
+    await setQuota("4", "2");
+    await eventually("both are created", patience, async () => {
+      const spec = { clusterIP: "None" };
+      const names = ["stellar-validators", "stellar-validators-2"];
+      const services = names.map((name) => ({
+        apiVersion: "v1",
+        kind: "Service",
+        metadata: { namespace, name },
+        spec,
+      }));
+      return apply(...services).then(
+        () => true,
+        () => false,
+      );
+    });
+    await setQuota("4", "4");
+    await finds("a quota that they have filled");
   });
 
   test("names missing permissions, and does not pass checks that it can't run", async () => {

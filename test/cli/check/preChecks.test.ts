@@ -121,6 +121,7 @@ async function tried(
     minorVersion: () => Promise.resolve(37),
     may: () => Promise.resolve(true),
     tryCreate: async (object) => {
+      if (object.kind !== "Pod") return;
       const pod = object as TriedPod;
       const { uid, resourceVersion } = pod.metadata;
       const { nodeName, ephemeralContainers } = pod.spec;
@@ -185,8 +186,10 @@ test("check --pre finds quotas that have too little left for the agents of all v
     const api: Partial<ClusterApi> = {
       minorVersion: () => Promise.resolve(37),
       may: () => Promise.resolve(true),
-      tryCreate: () =>
-        Promise.reject(new ApiError({ status: 403, reason: "Forbidden", message: "exceeded quota: memory" })),
+      tryCreate: async ({ kind }) => {
+        if (kind === "Pod")
+          throw new ApiError({ status: 403, reason: "Forbidden", message: "exceeded quota: memory" });
+      },
       list: ({ kind }) => {
         const items = kind === "Pod" ? pods : kind === "ResourceQuota" ? [quota] : [];
         return Promise.resolve({ resourceVersion: "1", items: items as never });
@@ -208,8 +211,10 @@ test("check --pre tries the image of the agents that a release in the cluster in
   const api: Partial<ClusterApi> = {
     minorVersion: () => Promise.resolve(37),
     may: () => Promise.resolve(true),
-    tryCreate: async (object) =>
-      void images.push(...(object as TriedPod).spec.containers.map(({ image }) => image)),
+    tryCreate: async (object) => {
+      if (object.kind === "Pod")
+        images.push(...(object as TriedPod).spec.containers.map(({ image }) => image));
+    },
     get: () => Promise.resolve(deployment.state === "seen" ? (deployment.value as never) : (null as never)),
     list: ({ kind }) => {
       const items = kind === "MutatingWebhookConfiguration" ? [configuration as never] : [];

@@ -1,5 +1,6 @@
 import type { ApiError } from "../../../lib/kube/ApiError.ts";
 import type { ConfigMap, KubeObject } from "../../../lib/kube/KubeObject.ts";
+import type { ProvisionSettings } from "./ProvisionObservation.ts";
 
 /** One write. An update carries the observed resourceVersion, a deletion the uid. */
 export interface ProvisionAction {
@@ -29,14 +30,15 @@ export function objectId({ kind, metadata }: KubeObject): string {
   return namespace === undefined ? `${kind} ${name}` : `${kind} ${namespace}/${name}`;
 }
 
-/** Creates the object, or updates the existing one if its content differs. */
+/** Creates the object, or updates the existing one if its content or its common metadata differs. */
 export function planObject<T extends KubeObject>(
   present: T | undefined,
   wanted: T,
   contentOf: (object: T) => string,
+  { common }: Pick<ProvisionSettings, "common">,
 ): readonly ProvisionAction[] {
   if (!present) return [{ verb: "create", object: wanted }];
-  if (contentOf(present) === contentOf(wanted)) return [];
+  if (contentOf(present) === contentOf(wanted) && common.isOn(present)) return [];
   const { resourceVersion, uid } = present.metadata;
   const metadata = { ...wanted.metadata, ...(resourceVersion && { resourceVersion }), ...(uid && { uid }) };
   return [{ verb: "update", object: { ...wanted, metadata } }];

@@ -1,5 +1,6 @@
 import type { RbacV1Subject } from "@kubernetes/client-node";
 import type { Peer } from "../../../lib/contract/Peer.ts";
+import type { CommonMetadata } from "../../../lib/kube/CommonMetadata.ts";
 import type { Lease } from "../../../lib/kube/election/Lease.ts";
 import type {
   ClusterPod,
@@ -56,6 +57,8 @@ export interface ProvisionSettings {
   readonly corePeerPort: number;
   /** The API server's ports that a NetworkPolicy opens to agents; without any there is no policy. */
   readonly apiPorts: readonly number[];
+  /** An object that lacks them is updated. The API client adds them to each write (withCommonMetadata). */
+  readonly common: Pick<CommonMetadata, "isOn">;
   /** The agents' roles: a ClusterRole, a Role in the peers' namespace, and a ClusterRole bound in each namespace. */
   readonly roles: {
     readonly cluster: string;

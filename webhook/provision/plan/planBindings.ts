@@ -155,7 +155,7 @@ export function planBindings(
     if (!want && isShared(binding, settings)) shared.push({ verb: "delete", object: binding });
     else if (!want || want.roleRef.kind !== kind || want.roleRef.name !== name)
       actions.push({ verb: "delete", object: binding });
-    else if (!sameSubjects(want.subjects ?? [], binding.subjects ?? []))
+    else if (!sameSubjects(want.subjects ?? [], binding.subjects ?? []) || !settings.common.isOn(binding))
       actions.push({ verb: "update", object: { ...want, metadata: keepMetadata(want, binding) } });
   }
   const creations = [...wanted.values()].map((object): ProvisionAction => ({ verb: "create", object }));

@@ -116,7 +116,7 @@ export function planMirrors(
     const want = wanted.get(name);
     wanted.delete(name);
     if (!want) actions.push({ verb: "delete", object: slice });
-    else if (contentOf(want, want) !== contentOf(slice, want)) {
+    else if (contentOf(want, want) !== contentOf(slice, want) || !settings.common.isOn(slice)) {
       const at = {
         ...(uid !== undefined && { uid }),
         ...(resourceVersion !== undefined && { resourceVersion }),

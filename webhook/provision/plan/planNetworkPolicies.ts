@@ -92,6 +92,7 @@ export function planNetworkPolicies(
       present,
       wantedPolicy(namespace, { podSelector, ownerReferences }, settings),
       contentOf,
+      settings,
     );
   });
   return [...[...unwanted.values()].map((object) => ({ verb: "delete", object }) as const), ...actions];

@@ -142,7 +142,7 @@ function planService(
       ...(ports && { ports }),
     },
   };
-  return planObject(present, wanted, contentOf);
+  return planObject(present, wanted, contentOf, settings);
 }
 
 /** The parts that the provisioner sets: policies may add other labels. */

@@ -18,7 +18,8 @@ const period = 300_000;
  *
  * Other policies may add labels or annotations to each object that is written. The fence refuses agents' writes with
  * such an addition, but not the provisioner's. Once the addition is stored, agents' writes leave it as it is. The API
- * server does not store a write that changes nothing.
+ * server does not store a write that changes nothing. This write also brings the common labels and annotations up to
+ * date.
  */
 export async function storeMutations(options: StoreMutationsOptions, signal: AbortSignal): Promise<void> {
   const { api, clock, settings } = options;

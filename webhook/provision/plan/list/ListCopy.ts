@@ -1,6 +1,7 @@
 import { hash } from "node:crypto";
 import { configMapKeys } from "../../../../lib/contract/names.ts";
 import { parseRevision, type Revision } from "../../../../lib/contract/revision.ts";
+import { keptStamp } from "../../../../lib/kube/CommonMetadata.ts";
 import type { ConfigMap, KubeObject } from "../../../../lib/kube/KubeObject.ts";
 import { keepFields, keptMetadata } from "../../../../lib/kube/keepFields.ts";
 import { copiedAnnotations, isCanonical } from "./listIntegrity.ts";
@@ -44,7 +45,10 @@ export function digestOf(copy: ConfigMap): string {
 export function reduceCopy(copy: ConfigMap | ListCopy): ListCopy {
   if ("digest" in copy) return copy;
   const { apiVersion, kind, data = {} } = copy;
-  const metadata = keepFields(copy.metadata, keptMetadata) as KubeObject["metadata"];
+  const metadata = keepFields(copy.metadata, {
+    ...keptMetadata,
+    annotations: keptStamp,
+  }) as KubeObject["metadata"];
   const digest = digestOf(copy);
   const revision = isValid(copy, digest) ? parseRevision(data[configMapKeys.revision] ?? "") : undefined;
   return { apiVersion, kind, metadata, digest, ...(revision && { revision }) };

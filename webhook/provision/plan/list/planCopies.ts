@@ -55,7 +55,7 @@ export function copiesWaitFor({ originalUnchangedFor }: ProvisionObservation): n
  */
 export function planCopies(
   observed: ProvisionObservation,
-  { peersNamespace, peersConfigMap }: ProvisionSettings,
+  { common, peersNamespace, peersConfigMap }: ProvisionSettings,
 ): readonly ProvisionAction[] {
   const { copies, namespaces } = observed;
   const original = findCopyObstacle(observed) ? undefined : observed.original;
@@ -66,7 +66,7 @@ export function planCopies(
     const { namespace = "", name, deletionTimestamp } = found.metadata;
     if (namespace === peersNamespace || name !== peersConfigMap) continue;
     const copy = reduceCopy(found);
-    const isCurrent = copy.digest === digest && deletionTimestamp === undefined;
+    const isCurrent = copy.digest === digest && deletionTimestamp === undefined && common.isOn(copy);
     if (!wanted.delete(namespace)) actions.push({ verb: "delete", object: copy });
     else if (original && !isCurrent && !isPremature(copy, original, observed))
       actions.push({ verb: "update", object: copyOf(original, copy.metadata, peersNamespace) });
