@@ -46,13 +46,13 @@ export const otherPort = {
  */
 function declaresStandard(pod: PodWithPorts, which: "http" | "peer"): boolean {
   const { other, annotation } = otherPort[which];
-  const otherNames: readonly unknown[] = [portNames.chart[other], portNames.validator[other]];
+  const otherNames = new Set<unknown>([portNames.chart[other], portNames.validator[other]]);
   if (pod.metadata?.annotations?.[annotation]?.trim() === String(standardPorts[which])) return false;
   return (pod.spec?.containers ?? [])
     .flatMap(({ ports }) => ports ?? [])
     .some(
       ({ name, containerPort, protocol }) =>
-        containerPort === standardPorts[which] && (protocol ?? "TCP") === "TCP" && !otherNames.includes(name),
+        containerPort === standardPorts[which] && (protocol ?? "TCP") === "TCP" && !otherNames.has(name),
     );
 }
 
