@@ -45,6 +45,7 @@ export const folders: readonly Folder[] = [
       "lib/contract",
       "lib/runtime",
       "agent/apply",
+      "agent/core",
       "agent/discover",
       "agent/files",
       "agent/publish",

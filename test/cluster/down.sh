@@ -46,4 +46,4 @@ done
 rm -rf /var/lib/cni/results/spd-* /var/lib/cni/cache/results/spd-*
 find /var/log/containers -lname "$logs/pods/*" -delete 2>/dev/null
 rm -f /var/lib/kubelet/device-plugins/{kubelet.sock,DEPRECATION,kubelet_internal_checkpoint}
-rm -rf "$CLUSTER_DIR"/{etcd,kubelet,cni,containerd,runc,conf,pids,keys,log,images,buildah,build,kubeconfig,sysctl.before}
+rm -rf "$CLUSTER_DIR"/{etcd,kubelet,cni,containerd,runc,conf,pids,keys,log,images,buildah,build,volumes,kubeconfig,sysctl.before}

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# image.sh pause | node: builds the sandbox image, or a base of Node 26 for the product's images, as $CLUSTER_DIR/images/….tar.
+# image.sh pause | node | core: builds the sandbox image, a base of Node 26 for the product's images, or an image of the
+# Core that STELLAR_CORE_BIN names, as $CLUSTER_DIR/images/….tar.
 set -euo pipefail
 . "$(dirname "$0")/settings.sh"
 work=$CLUSTER_DIR/build/$1
@@ -46,5 +47,18 @@ node)
   echo 'hosts: files dns' >"$work/root/etc/nsswitch.conf"
   printf 'FROM scratch\nCOPY root /\nENV PATH=/usr/local/bin NODE_ENV=production\nUSER 65532:65532\nWORKDIR /home/nonroot\nENTRYPOINT ["node"]\n' | build "$node_image" node
   ;;
-*) die "image.sh pause | node" ;;
+core)
+  # With the programs that its pods and its configuration call, and the libraries of this machine that all need.
+  [ -x "${STELLAR_CORE_BIN:-}" ] || die "STELLAR_CORE_BIN must name a stellar-core"
+  mkdir -p "$work"/root/{bin,tmp}
+  chmod 1777 "$work/root/tmp"
+  add() { # NAME FILE
+    install -m755 "$2" "$work/root/bin/$1"
+    for library in $(ldd "$2" | grep -o '/[^ ]*'); do install -D -m755 "$(readlink -f "$library")" "$work/root$library"; done
+  }
+  add stellar-core "$STELLAR_CORE_BIN"
+  for program in sh sleep cp; do add "$program" "$(type -P "$program")"; done
+  printf 'FROM scratch\nCOPY root /\nENV PATH=/bin\nUSER 10000:10000\n' | build "$core_image" core
+  ;;
+*) die "image.sh pause | node | core" ;;
 esac

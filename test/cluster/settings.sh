@@ -15,6 +15,7 @@ api_port=6443
 etcd_port=12379
 pause_image=localhost/test-cluster/pause:1
 node_image=localhost/test-cluster/node:26
+core_image=localhost/test-cluster/stellar-core:1
 
 kubeconfig=$CLUSTER_DIR/kubeconfig
 keys=$CLUSTER_DIR/keys

@@ -28,6 +28,7 @@ export interface Pod extends KubeObject {
   readonly status: {
     readonly phase: string;
     readonly podIP?: string;
+    readonly conditions?: readonly { readonly type: string; readonly status: string }[];
     readonly containerStatuses?: readonly ContainerStatus[];
   };
 }
@@ -139,6 +140,25 @@ export class Cluster {
   /** Requests a path from the agent through the API server's proxy. */
   async agent(namespace: string, pod: string, path: string): Promise<string> {
     return this.read(`/api/v1/namespaces/${namespace}/pods/${pod}:11627/proxy${path}`);
+  }
+
+  /** The same for a Core whose admin HTTP listens on the pod's address. */
+  async core(namespace: string, pod: string, path: string): Promise<string> {
+    return this.read(`/api/v1/namespaces/${namespace}/pods/${pod}:11626/proxy${path}`);
+  }
+
+  /** Asks for a pod's eviction. Resolves with false if a budget refuses it. */
+  async evict(namespace: string, name: string): Promise<boolean> {
+    this.#checkOpen();
+    const answer = await fetch(`${this.#url}/api/v1/namespaces/${namespace}/pods/${name}/eviction`, {
+      method: "POST",
+      headers: { "content-type": "application/json" },
+      body: JSON.stringify({ apiVersion: "policy/v1", kind: "Eviction", metadata: { namespace, name } }),
+      signal: AbortSignal.timeout(30_000),
+    });
+    const text = await answer.text();
+    if (!answer.ok && answer.status !== 429) throw new Error(`eviction of ${name}: ${answer.status} ${text}`);
+    return answer.ok;
   }
 
   async status(namespace: string, pod: string): Promise<AgentStatus> {

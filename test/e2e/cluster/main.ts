@@ -5,6 +5,7 @@ import { type ClusterSettings, readClusterSettings } from "./clusterSettings.ts"
 import { Fleet } from "./Fleet.ts";
 import { installChart } from "./installChart.ts";
 import { playChanges } from "./playChanges.ts";
+import { playDrain } from "./playDrain.ts";
 import { playOperations } from "./playOperations.ts";
 import { playRollout } from "./playRollout.ts";
 import { playTwoLabels } from "./playTwoLabels.ts";
@@ -24,18 +25,21 @@ interrupted run left; a policy that matches nothing stays, as of every release o
 a cluster without an installation. Takes about ten minutes. Exit code 0 if every step held.
 
   --no-rest        without the two minutes in which agents rest and the kubelet brings files
-  --only PART      this part alone: operations, two-labels or rollout; may be given more than once
+  --only PART      this part alone: operations, two-labels, rollout or drain; may be given more than once.
+                   drain runs only on request, and takes about eight minutes
 
   KUBECONFIG       the cluster, as for kubectl. Default: ~/.kube/config
   E2E_LOAD         loads an image, whose name is appended, into the cluster: "kind load docker-image"
   E2E_BUILD        builds an image; -f FILE -t NAME FOLDER is appended. Default: "docker build". With no registry in
                    reach: "docker build --build-arg BASE=IMAGE --build-arg BUNDLE=prebuilt"
   E2E_CORE_IMAGE   image of a real Core for the validators, instead of the fake one: a private network, with stellar-core
-                   and sh in its PATH. Needs a default StorageClass, or a free volume for each of seven validators
+                   and sh in its PATH. Needs a default StorageClass, or a free volume for each of seven validators;
+                   drain needs eight, and sleep in the PATH
 `;
 
 /** Each part can run alone. */
-const parts = ["operations", "two-labels", "rollout"];
+const defaultParts = ["operations", "two-labels", "rollout"];
+const parts = new Set([...defaultParts, "drain"]);
 
 interface Play {
   readonly cluster: Cluster;
@@ -70,7 +74,8 @@ async function play({ cluster, settings, report, rest, only }: Play): Promise<bo
   }
   if (only.includes("two-labels")) await playTwoLabels(run, fakeImage);
   if (only.includes("rollout")) await playRollout(run, fakeImage);
-  report.say(`\n${spreads.render()}`);
+  if (only.includes("drain")) await playDrain(run);
+  if (only.some((part) => part !== "drain")) report.say(`\n${spreads.render()}`);
   return report.summarize();
 }
 
@@ -93,8 +98,8 @@ function readOptions(): Pick<Play, "only" | "rest"> | string {
   } as const;
   try {
     const { values } = parseArgs({ options });
-    const { only = parts } = values;
-    const unknown = only.find((part) => !parts.includes(part));
+    const { only = defaultParts } = values;
+    const unknown = only.find((part) => !parts.has(part));
     if (unknown !== undefined) return `--only is ${JSON.stringify(unknown)}, which is no part`;
     return values.help ? "" : { only, rest: values["no-rest"] !== true };
   } catch (error) {

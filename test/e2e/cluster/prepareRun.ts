@@ -45,7 +45,7 @@ export async function buildImages(settings: ClusterSettings): Promise<string> {
 }
 
 /** A namespace for the run. If injection is enabled, its pods must pass Pod Security `restricted`. */
-function namespaceObject(name: string, injected: boolean): object {
+export function namespaceObject(name: string, injected: boolean): object {
   const restricted = {
     [labels.injection]: "enabled",
     "pod-security.kubernetes.io/enforce": "restricted",

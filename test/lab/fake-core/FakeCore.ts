@@ -5,6 +5,8 @@ import { CoreModel, type CoreModelOptions } from "./CoreModel.ts";
 export interface FakeCoreOptions extends CoreModelOptions {
   /** If 0 or unset, the Core picks a free port and keeps it across restarts. */
   readonly httpPort?: number;
+  /** Loopback by default. Set it only for a Core in a network namespace of its own. */
+  readonly httpHost?: string;
 }
 
 const maxRequest = 64 * 1024;
@@ -29,6 +31,7 @@ function render(answer: Extract<FakeAnswer, { kind: "answer" }>): string {
  */
 export class FakeCore {
   readonly model: CoreModel;
+  readonly #host: string;
   #port: number;
   #server: Server | undefined;
   readonly #sockets = new Set<Socket>();
@@ -37,6 +40,7 @@ export class FakeCore {
 
   constructor(options: FakeCoreOptions) {
     this.model = new CoreModel(options);
+    this.#host = options.httpHost ?? "127.0.0.1";
     this.#port = options.httpPort ?? 0;
   }
 
@@ -55,7 +59,7 @@ export class FakeCore {
     const server = createServer((socket) => this.#accept(socket));
     await new Promise<void>((resolve, reject) => {
       server.once("error", reject);
-      server.listen(this.#port, "127.0.0.1", resolve);
+      server.listen(this.#port, this.#host, resolve);
     });
     this.#port = (server.address() as AddressInfo).port;
     this.#server = server;

@@ -5,9 +5,9 @@ const core = { name: "core", image: "core" };
 /** A validator with these changes. `own` are its annotations. */
 export function readinessPod({
   own = {},
-  marks = { [labels.nodeType]: "Validator" } as object,
+  marks = { [labels.nodeType]: "Validator" },
   spec = {},
-} = {}) {
+}: { own?: object; marks?: object; spec?: object } = {}) {
   const metadata = { name: "v-0", labels: marks, annotations: own };
   return { apiVersion: "v1", kind: "Pod", metadata, spec: { containers: [core], ...spec } };
 }
