@@ -9,9 +9,8 @@
 #     labels:
 #       stellar.org/node-type: Validator
 #
-# Let each Service of the peer port accept peers while the agent is down:
-#
-#   kubectl -n sdf-core patch service SERVICE --type merge -p '{"spec":{"publishNotReadyAddresses":true}}'
+# Patch publishNotReadyAddresses into each Service of the peer port, so that it accepts peers while the agent is down.
+# docs/node-drains.md has the command.
 apiVersion: v1
 kind: Namespace
 metadata:
