@@ -5,6 +5,7 @@ import type { AgentSettings } from "../../agentSettings.ts";
 import type { ReadonlyHistory } from "../history/CoreHistory.ts";
 import type { PeerTarget } from "../identify/PeerTarget.ts";
 import type { Snapshot } from "../Snapshot.ts";
+import type { Bystander, Connection } from "./Connection.ts";
 
 export type SlotSettings = Pick<AgentSettings, "dropPeers" | "maxDialedPeers" | "pod" | "reload">;
 
@@ -17,12 +18,6 @@ export interface SlotsInput {
   readonly now: number;
   /** In milliseconds since 1970. It is only compared with Core's start. */
   readonly wallTime: number;
-}
-
-/** One of Core's authenticated connections. */
-export interface Connection {
-  readonly id: string;
-  readonly address: string;
 }
 
 /** Ends a dead connection, or one with a validator whose slot Core needs. */
@@ -42,10 +37,6 @@ export interface RoomDrop {
   readonly target: PeerTarget;
   /** Core's other outside peers, and whether it needs each. */
   readonly bystanders: readonly Bystander[];
-}
-
-export interface Bystander extends Connection {
-  readonly isNeeded: boolean;
 }
 
 /** Dials a dropped peer once more. */

@@ -2,7 +2,7 @@ import type { DropsStatus } from "../../../lib/contract/status/AgentStatus.ts";
 import type { DropReason, NoDropReason } from "../../../lib/contract/status/statusCodes.ts";
 import type { OutboundPeer } from "./describeOutbound.ts";
 import type { Contribution } from "./messageRates.ts";
-import type { Bystander, Connection } from "./SlotsInput.ts";
+import type { Bystander, Connection } from "./Connection.ts";
 import { reservedSlots } from "./slotUse.ts";
 
 /** A validator answers at its new address with the node id of a connection to its former pod, which does not answer. */

@@ -6,10 +6,11 @@ import type { CoreHistory } from "../history/CoreHistory.ts";
 import { validatorKey } from "../identify/PeerTarget.ts";
 import { dialAddressOf } from "../plan/nextDialAddress.ts";
 import type { Snapshot } from "../Snapshot.ts";
+import type { Connection } from "./Connection.ts";
 import { maxYields } from "./giveBack.ts";
 import { lacksQuorum } from "./lacksQuorum.ts";
 import { sampleSlots } from "./observeSlots.ts";
-import { type Connection, isOwnNamespace, type RoomDrop, type SlotStep, type Undo } from "./SlotsInput.ts";
+import { isOwnNamespace, type RoomDrop, type SlotStep, type Undo } from "./SlotsInput.ts";
 
 interface StepContext {
   readonly snapshot: Snapshot;

@@ -1,5 +1,5 @@
 import type { MessageSample } from "../messageRates.ts";
-import type { Connection } from "../SlotsInput.ts";
+import type { Connection } from "../Connection.ts";
 import { type BackoffNotice, DropBackoff } from "./DropBackoff.ts";
 import { DroppedPeers } from "./DroppedPeers.ts";
 import { Refusals } from "./Refusals.ts";
