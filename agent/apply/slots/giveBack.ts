@@ -21,6 +21,12 @@ export const maxYields = 10;
 
 const yieldWindowMs = 300_000;
 
+/**
+ * For which the agent dials nobody after it has given a slot back. Core retries a peer within 20 s of its first failure
+ * (computeBackoff in src/overlay/PeerManager.cpp, v27.1.0).
+ */
+export const restraintMs = 30_000;
+
 /** Between two reconciles while Core may need a slot at any moment. Its own tick is 3 s. */
 const paceMs = 1_000;
 
@@ -28,8 +34,8 @@ const paceMs = 1_000;
  * True if Core dials nobody, and would without the agent's connections. Within their share these are to blame only while
  * no peer has called: with all of its slots in use, Core replaces a peer each minute by itself.
  */
-function isCrowdedOut({ hasInbound, limit, ours, outbound, share }: SlotUse, hadQuorum: boolean): boolean {
-  const isToBlame = ours.length > share || (!hasInbound && hadQuorum);
+function isCrowdedOut({ hasInbound, limit, ours, outbound, share }: SlotUse, hadItsChance: boolean): boolean {
+  const isToBlame = ours.length > share || (!hasInbound && hadItsChance);
   return outbound >= limit && outbound - ours.length < limit && isToBlame;
 }
 
@@ -59,7 +65,7 @@ export function decideGiveBack(use: SlotUse, input: SlotsInput): GiveBack {
   const isStarting = now - history.slots.ableSince < startGraceMs;
   const yields = history.slots.yieldedAt.filter((at) => now - at < yieldWindowMs);
   const isUnsettled = isStarting || now < history.slots.nextDialAt;
-  if (!isCrowdedOut(use, history.slots.hadQuorum))
+  if (!isCrowdedOut(use, history.slots.hadQuorum || !isStarting))
     return { dueIn: isUnsettled && lacksQuorum(input) ? paceMs : Infinity };
   if (!lacksQuorum(input)) return { dueIn: Math.max(paceMs, stallsInMs(core.info.value)) };
   if (isStarting && roster.need === "unknown") return { dueIn: paceMs };
@@ -67,8 +73,9 @@ export function decideGiveBack(use: SlotUse, input: SlotsInput): GiveBack {
   // The validator that lost the last slot may be about to call.
   const waitMs = (yields.at(-1) ?? -Infinity) + paceMs - now;
   if (waitMs > 0) return { dueIn: waitMs };
-  // Within its share, the agent dials the validator again, so more than one try would only make it flap.
-  const hasTries = yields.length < (use.ours.length > use.share ? maxYields : 1);
+  // Within its share, the agent dials the validator again, so tries after that would only make it flap.
+  const isSameTry = now < (yields[0] ?? Infinity) + restraintMs;
+  const hasTries = yields.length < maxYields && (use.ours.length > use.share || isSameTry);
   const step = isAllowed && hasTries ? pickYield(use, input) : undefined;
   if (step) return { step, dueIn: paceMs };
   const noDrop = isAllowed ? "backoff" : "disabled";

@@ -1,6 +1,6 @@
 import { ringDistance } from "../choose/planDialing.ts";
 import { haveFailed } from "../history/CoreAttempts.ts";
-import { isWanted, type PeerTarget } from "../identify/PeerTarget.ts";
+import { isRefused, isWanted, type PeerTarget } from "../identify/PeerTarget.ts";
 import { needsRoom } from "../identify/quorumNeed.ts";
 import type { SlotsInput } from "./SlotsInput.ts";
 import type { SlotUse } from "./slotUse.ts";
@@ -51,7 +51,9 @@ function inDialOrder(targets: readonly PeerTarget[], { snapshot }: SlotsInput): 
 function admit(group: readonly PeerTarget[], free: number, input: SlotsInput): readonly PeerTarget[] {
   const ordered = inDialOrder(group, input);
   const missing = ordered.filter(({ connection }) => connection?.authenticated !== true);
-  const hopeful = missing.filter((target) => target === ordered[0] || !isDoubtful(target, input));
+  const hopeful = missing.filter(
+    (target) => (target === ordered[0] && !isRefused(target)) || !isDoubtful(target, input),
+  );
   return hopeful.length < free ? missing : hopeful.slice(0, Math.max(0, free));
 }
 

@@ -7,7 +7,7 @@ import { validatorKey } from "../identify/PeerTarget.ts";
 import { dialAddressOf } from "../plan/nextDialAddress.ts";
 import type { Snapshot } from "../Snapshot.ts";
 import type { Connection } from "./Connection.ts";
-import { maxYields } from "./giveBack.ts";
+import { maxYields, restraintMs } from "./giveBack.ts";
 import { lacksQuorum } from "./lacksQuorum.ts";
 import { sampleSlots } from "./observeSlots.ts";
 import { isOwnNamespace, type RoomDrop, type SlotStep, type Undo } from "./SlotsInput.ts";
@@ -22,11 +22,8 @@ interface StepContext {
 /** Between two drops of one node id as dead. Other tenants can fake a move. */
 const deadPauseMs = { own: 30_000, foreign: 1_800_000 };
 
-/**
- * For which the agent dials nobody after it has given a slot back. Core retries a peer within 20 s of its first failure
- * (computeBackoff in src/overlay/PeerManager.cpp, v27.1.0); a restored peer only needs its handshake.
- */
-const restraintMs = { yield: 30_000, undo: 3_000 };
+/** For which no other dial may race the handshake of a restored peer. */
+const restoreMs = 3_000;
 
 /** Resolves with true if Core dropped the connection. */
 async function requestDrop(
@@ -89,7 +86,7 @@ async function undoDrop(
   const now = clock.monotonic();
   slots.droppedPeers.forget(droppedId);
   slots.droppedPeers.spare(restored.id);
-  slots.nextDialAt = Math.max(slots.nextDialAt, now + restraintMs.undo);
+  slots.nextDialAt = Math.max(slots.nextDialAt, now + restoreMs);
   if (why === "evicted") return;
   slots.undone = { ...restored, until: slots.dropBackoff.undone(validator, now).until };
   const note = `Core closed no ledger after ${restored.address} lost its slot to ${validator}, so the agent gave the slot back; add ${restored.id} to PREFERRED_PEER_KEYS, or raise TARGET_PEER_CONNECTIONS`;
@@ -119,7 +116,7 @@ export async function takeSlotStep(step: SlotStep, context: StepContext): Promis
   const { nextDeadDropAt, slots } = history;
   if (reason === "yield") {
     slots.yieldedAt = [...slots.yieldedAt, now].slice(-maxYields);
-    slots.nextDialAt = now + restraintMs.yield;
+    slots.nextDialAt = now + restraintMs;
     return undefined;
   }
   for (const [id, at] of nextDeadDropAt) if (at <= now) nextDeadDropAt.delete(id);

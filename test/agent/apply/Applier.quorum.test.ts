@@ -127,6 +127,34 @@ describe("an agent whose Core needs a validator that is not listed", () => {
     assert.deepEqual(ours(), ["v5"]);
   });
 
+  for (const refusing of [2, 3, 4])
+    it(`keeps no slot for a sibling that refuses Core (v${refusing})`, async () => {
+      besideOthers(siblings);
+      scene.join(makeValidator(refusing), { passive: true, inboundSlots: 0, ...needing(`v${refusing}`) });
+      scene.run().core.start();
+      await scene.clock.advance(minute);
+      assert.equal(ours().length, 2);
+    });
+
+  for (const setting of ["auto", "dead"])
+    it(`notices that a Core which never had its quorum has filled its limit within the budget (${setting})`, async () => {
+      const listed = siblings.slice(0, 2);
+      const top = besideOthers(listed, setting);
+      top.stop();
+      scene.core.start();
+      const idle = startOutside("idle", 2, needing("nobody"));
+      for (const address of [idle.address, ...listed.map(({ peerString }) => peerString)])
+        scene.network.connect(scene.core, address);
+      await scene.clock.advance(1_000);
+      top.start();
+      await scene.run().clock.advance(45_000);
+      const { core, noRoom } = scene.status();
+      assert.deepEqual(
+        [core.verdict, noRoom?.noDrop],
+        setting === "auto" ? ["healthy", undefined] : ["able", "disabled"],
+      );
+    });
+
   it("does not take another namespace's word that the quorum is all listed", async () => {
     const [liar = makeValidator(20), ...rest] = tenants(8);
     besideOthers([liar, ...rest]);
