@@ -59,7 +59,10 @@ function describeEnd({ exitCode, reason }: Termination, limit: string | undefine
   return `was OOMKilled (exit code ${exitCode}) with ${limit === undefined ? "no memory limit of its own" : `a memory limit of ${limit}`}`;
 }
 
-/** The container that has crashed is the previous one only once the kubelet has moved on from it. */
+/**
+ * The container that has crashed is the previous one only once the kubelet has moved on from it. While its state is
+ * `terminated`, `--previous` asks for one that is already removed (measured, Kubernetes 1.37).
+ */
 function crashLogs({ metadata }: ClusterPod, { name, state }: ContainerStatus): string {
   const previous = state?.terminated ? "" : " --previous";
   return `kubectl -n ${metadata.namespace} logs ${metadata.name} -c ${name}${previous}`;
@@ -124,7 +127,7 @@ function findContainerObstacle(
   if (!end) return undefined;
   const isRecentCrash = end.exitCode !== 0 && now - Date.parse(end.finishedAt ?? "") < crashMemory;
   if (running && !(isSilent && isRecentCrash)) return undefined;
-  const { restartCount: restarts = 0 } = status;
+  const { restartCount: restarts } = status;
   const count = restarts === 0 ? "" : `, and has restarted ${restarts === 1 ? "once" : `${restarts} times`}`;
   const raise = end.reason === "OOMKilled" ? "give it more memory in the pod's template; its log: " : "";
   return {

@@ -94,12 +94,17 @@ export function foldConsequences(
     cores.reports.get(pod)?.core.reason === "isolated" &&
     !unexplained.has(pod) &&
     lacks.some((lack) => lack.pod === pod);
+  // The list has only pods, so agents take a validator without one for an outside one.
+  const incomplete = new Set(
+    findings.flatMap(({ code, pod = "" }) => (code === "validator-missing" ? namespaceOf(pod) : [])),
+  );
   const kept = findings.flatMap((finding): readonly Finding[] => {
     const { code, pod = "" } = finding;
     if (causes.get(pod) === finding) {
       const own = risks.filter((risk) => isExplained(risk) && risk.missing.includes(pod));
       return [withEffects(finding, lacksOf.get(pod) ?? [], own)];
     }
+    if (code === "quorum-through-siblings" && incomplete.has(namespaceOf(pod))) return [];
     if (code === "no-peers-planned" && causes.get(pod)?.code === "passphrase-differs") return [];
     return code === "core-not-healthy" && (down.has(pod) || stuck.has(pod) || isLeftAlone(pod))
       ? []

@@ -8,6 +8,7 @@ import type { ClusterApi } from "../../../cli/cluster/openCluster.ts";
 import { assessStatus } from "../../../cli/status/assessStatus.ts";
 import { observeStatus } from "../../../cli/status/observeStatus.ts";
 import type { Status } from "../../../cli/status/Status.ts";
+import type { StatusObservation } from "../../../cli/status/StatusObservation.ts";
 import { names } from "../../../lib/contract/names.ts";
 import { ApiError } from "../../../lib/kube/ApiError.ts";
 import type { KubeApi } from "../../../lib/kube/KubeApi.ts";
@@ -238,6 +239,10 @@ export class RunningSetup {
 
   /** What `status` and `check` find. */
   async check(namespace?: string): Promise<Status> {
+    return assessStatus(await this.observe(namespace));
+  }
+
+  observe(namespace?: string): Promise<StatusObservation> {
     const { api, clock } = this.#site;
     const through =
       (way: "proxy" | "portForward"): ClusterApi["proxyPod"] =>
@@ -251,7 +256,7 @@ export class RunningSetup {
       };
     const ways = { proxyPod: through("proxy"), forwardPod: through("portForward") };
     const cluster = { get: api.get.bind(api), list: api.list.bind(api), ...ways } as ClusterApi;
-    return assessStatus(await observeStatus(cluster, { clock, namespace, ...this.#call }));
+    return observeStatus(cluster, { clock, namespace, ...this.#call });
   }
 
   async stop(): Promise<void> {

@@ -3,6 +3,7 @@ import { describe, it } from "node:test";
 import { parseAllDocuments } from "yaml";
 import { withPeering } from "../../../cli/explain/withPeering.ts";
 import type { Explanation } from "../../../cli/explain/renderExplanation.ts";
+import { planFleet } from "../../../cli/report/planFleet.ts";
 import { renderStatus } from "../../../cli/status/renderStatus.ts";
 import type { Status } from "../../../cli/status/Status.ts";
 import { verdictCodes } from "../../../cli/Verdict.ts";
@@ -210,6 +211,7 @@ describe("status names the cause first and once, and its advice cures it", () =>
         const { action = "", detail } = status.findings[0] ?? {};
         assert.deepEqual(wrongCodes(status), codes, renderStatus(status));
         assert.match(`${detail} => ${action}`, first);
+        if (codes.includes("validator-missing")) assert.doesNotMatch(renderStatus(status), /outside quorum/);
         assert.equal(verdictCodes[status.verdict], 1);
         await cure(scene, action);
         await clock.advance(150_000);
@@ -232,6 +234,27 @@ describe("the consequences of one dead validator", () => {
       withPeering(explanation, peer, status).findings.map(({ code, pod, severity }) => [severity, code, pod]),
       [["warning", "core-not-running", victim]],
     );
+  });
+});
+
+describe("the dashboard", () => {
+  it("leads with a stopped network, and shows it in the view of each Core that waits", async () => {
+    const next = async (scene: InMemory): Promise<void> => {
+      await crash(scene, "v/core-2");
+      await crash(scene, victim);
+      await scene.clock.advance(90_000);
+      const { findings, headline, networks } = planFleet(await scene.running.observe(), {
+        cluster: "",
+        context: "",
+      });
+      assert.equal(headline, "A network has stopped");
+      assert.deepEqual(findings[0]?.findings[0]?.affected, ["v/core-0", "v/core-1"]);
+      assert.deepEqual(
+        networks[0]?.validators.slice(2).map(({ core }) => core),
+        ["not running", "not running"],
+      );
+    };
+    await runInMemory(fleet, { next });
   });
 });
 
