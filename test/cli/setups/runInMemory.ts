@@ -29,14 +29,16 @@ export interface InMemory {
   readonly api: MemoryApi;
 }
 
+interface Options {
+  readonly seconds?: number;
+  readonly forAgents?: (api: KubeApi) => KubeApi;
+  readonly next?: (scene: InMemory) => Promise<void>;
+}
+
 /** Runs a setup on the in-memory API server for some virtual seconds, plays `next`, then checks it. */
 export async function runInMemory(
   setup: Setup,
-  {
-    seconds = 45,
-    forAgents = (api: KubeApi): KubeApi => api,
-    next = async (_: InMemory): Promise<void> => undefined,
-  } = {},
+  { seconds = 45, forAgents = (api) => api, next }: Options = {},
 ): Promise<Outcome> {
   const clock = new VirtualClock();
   const call = { signal: new AbortController().signal };
@@ -67,7 +69,7 @@ export async function runInMemory(
     await running.syncSlices();
     await running.startAgents();
     await clock.advance((seconds - 3) * 1_000);
-    await next({ running, clock, api });
+    await next?.({ running, clock, api });
     const status = await running.check();
     return { connections: running.connections(), status, said: describeFindings(status) };
   } finally {
