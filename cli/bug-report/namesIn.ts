@@ -1,6 +1,8 @@
+import { labels } from "../../lib/contract/names.ts";
 import { readRecord } from "../../lib/contract/readFields.ts";
 import type { KubeObject } from "../../lib/kube/KubeObject.ts";
 import type { ClusterEvent } from "../cluster/podEvents.ts";
+import { zoneLabel } from "../drain/observeDrain.ts";
 import { readList } from "../status/readList.ts";
 import type { StatusObservation } from "../status/StatusObservation.ts";
 import { workloadOf } from "../status/workloadOf.ts";
@@ -13,6 +15,15 @@ function claimsOf(spec: unknown): readonly unknown[] {
   return volumes.map((volume) => readRecord(readRecord(volume)?.["persistentVolumeClaim"])?.["claimName"]);
 }
 
+/** The labels of other parties that a printed budget selects by: their values, and keys with a domain of their own. */
+function selectedLabels(pods: readonly KubeObject[], texts: readonly string[]): readonly string[] {
+  const budgets = texts.flatMap((text) => text.match(/echo '\{"apiVersion.*/g) ?? []).join();
+  return pods
+    .flatMap(({ metadata }) => Object.entries(metadata.labels ?? {}))
+    .filter(([key]) => !Object.values<string>(labels).includes(key) && budgets.includes(`"${key}"`))
+    .flatMap(([key, value]) => (/(?<!kubernetes\.io)\//.test(key) ? [key, value] : [value]));
+}
+
 /**
  * Names that could identify the cluster: namespaces, validators, pods, nodes, and the pods' owners and claims. `others`
  * are pods besides the validators. `events` and `texts` supply further names.
@@ -23,7 +34,7 @@ export function namesIn(
   events: readonly ClusterEvent[] = [],
   texts: readonly string[] = [],
 ): ReadonlyMap<string, string> {
-  const { namespaces, peersNamespace, stellarNodes } = observation;
+  const { drain, namespaces, peersNamespace, stellarNodes } = observation;
   const about = (kind: string): readonly (string | undefined)[] =>
     events.flatMap(({ involvedObject: object }) => (object?.kind === kind ? [object.name] : []));
   const seen = <T>(observed: { readonly state: string; readonly value?: readonly T[] }): readonly T[] =>
@@ -54,6 +65,7 @@ export function namesIn(
       ...events.map(({ source }) => source?.host),
       ...about("Node"),
     ],
+    zone: (drain ? seen(drain.nodes) : []).map(({ metadata }) => metadata.labels?.[zoneLabel]),
     ...namesOutside(observation, texts),
     // Excludes this project's own objects, whose names are public.
     object: [
@@ -61,6 +73,10 @@ export function namesIn(
       ...pods.map((pod) => workloadOf(pod)?.name),
       ...missing.map(({ statefulSet }) => statefulSet),
       ...pods.flatMap(({ spec }) => claimsOf(spec)),
+      ...(drain ? [...seen(drain.budgets), ...seen(drain.services)] : []).map(
+        ({ metadata }) => metadata.name,
+      ),
+      ...selectedLabels(pods, texts),
       ...events.map(({ involvedObject }) => involvedObject?.name),
     ].filter((name) => typeof name === "string" && !name.startsWith("stellar-peer")),
   };

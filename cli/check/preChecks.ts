@@ -16,7 +16,7 @@ import { observe, seenItems } from "../cluster/observe.ts";
 import { observeInstallations } from "../cluster/observeInstallations.ts";
 import type { DrainStatus } from "../drain/assessDrain.ts";
 import { observeServices } from "../drain/observeDrain.ts";
-import { serviceFindings } from "../drain/serviceFindings.ts";
+import { hasUsualPeerPort, leadsToPeerPort, serviceFindings } from "../drain/serviceFindings.ts";
 import { type Finding, notVisible } from "../Finding.ts";
 import { checkAdmission, type Site } from "./checkAdmission.ts";
 import { checkObjects } from "./checkObjects.ts";
@@ -126,21 +126,29 @@ function agentPort({ metadata }: KubeObject): number {
   return Number(metadata.annotations?.[annotations.healthPort] ?? injectionVariables.healthPort.fallback);
 }
 
-async function checkPorts({ api, namespace, options }: Site): Promise<readonly Finding[]> {
+async function checkPorts(site: Site): Promise<readonly Finding[]> {
+  const { api, namespace, options } = site;
   const collection = { apiVersion: "v1", kind: "Pod", namespace, labelSelector: labels.nodeType };
   const found = await observe(api.list<ClusterPod>(collection, options));
   if (found.state === "unknown") return [notVisible(`pods of ${namespace}`, found.detail)];
   const pods = found.state === "seen" ? found.value.items : [];
-  const validators = pods.filter(isValidator);
-  const services = await observeServices(api, validators, options.signal);
-  return [
-    ...findTakenPorts(pods, namespace),
-    ...pods.flatMap(findProxiedPort),
-    ...serviceFindings(seenItems(services), validators, deployedSettings(undefined)),
-    ...(services.state === "unknown"
-      ? [{ severity: "note", code: "not-visible", detail: services.detail } as const]
-      : []),
-  ];
+  const services = await checkServices(site, pods.filter(isValidator));
+  return [...findTakenPorts(pods, namespace), ...pods.flatMap(findProxiedPort), ...services];
+}
+
+/** Finds Services that an agent's failure would close. These are notes, also if Services can't be read. */
+async function checkServices(
+  { api, namespace, options }: Site,
+  validators: readonly ClusterPod[],
+): Promise<readonly Finding[]> {
+  const found = await observeServices(api, namespace, options.signal);
+  if (found.state === "unknown") return [{ severity: "note", code: "not-visible", detail: found.detail }];
+  const settings = deployedSettings(undefined);
+  return serviceFindings(
+    seenItems(found).filter(
+      (one) => hasUsualPeerPort(one) || validators.some((pod) => leadsToPeerPort(one, pod, settings)),
+    ),
+  );
 }
 
 /** A mesh's proxy in front of Core's peer port. */

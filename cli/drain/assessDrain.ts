@@ -1,4 +1,3 @@
-import { prefix } from "../../lib/contract/names.ts";
 import type { ClusterPod } from "../../lib/kube/KubeObject.ts";
 import { hasCompleted, wantsAgent } from "../../webhook/inject/Pod.ts";
 import { seenItems } from "../cluster/observe.ts";
@@ -7,11 +6,11 @@ import type { Explanation } from "../explain/renderExplanation.ts";
 import type { Finding } from "../Finding.ts";
 import type { StatusObservation } from "../status/StatusObservation.ts";
 import { describeSilence, type DrainNetwork, drainNetworks, silentValidators } from "./DrainNetwork.ts";
-import { describeSpare, evictionFindings } from "./evictionFindings.ts";
+import { describeSpare, evictionFindings, findingsForAnyBudget } from "./evictionFindings.ts";
 import type { DrainObservation } from "./observeDrain.ts";
 import { placementFindings } from "./placementFindings.ts";
 import { orderedFindings, unprobedFindings } from "./readinessFindings.ts";
-import { serviceFindings } from "./serviceFindings.ts";
+import { leadsToPeerPort, serviceFindings } from "./serviceFindings.ts";
 
 /** How one network fares in a node drain. */
 export interface DrainStatus {
@@ -35,14 +34,16 @@ function assessNetwork(
   if (network.doubt !== undefined)
     return { drains: [{ verdict: "unknown", detail: `${network.name}: ${network.doubt}` }], findings: [] };
   const evictions =
-    budgets.state === "seen" ? evictionFindings(network, { budgets: budgets.value, pods }) : [];
+    budgets.state === "seen"
+      ? evictionFindings(network, { budgets: budgets.value, pods })
+      : findingsForAnyBudget(network);
   const judged = evictions.some(({ code }) => code === "drain-unsafe") ? "unsafe" : evictions[0] && "blocked";
   const unseen = [budgets, nodes, services, statefulSets].flatMap((one) =>
     one.state === "unknown" ? one.detail : [],
   );
   const detail = [describeSpare(network), ...unseen].join("; ");
   return {
-    drains: [{ verdict: budgets.state === "seen" ? (judged ?? "safe") : "unknown", detail }],
+    drains: [{ verdict: judged ?? (budgets.state === "seen" ? "safe" : "unknown"), detail }],
     findings: [...evictions, ...placementFindings(network, seenItems(nodes))],
   };
 }
@@ -56,11 +57,12 @@ function readinessNotes(
   const { drain, settings } = observation;
   if (!drain) return [];
   const pods = about.filter((pod) => !hasCompleted(pod) && (isInjected(pod) || wantsAgent(pod)));
-  const asks = ({ metadata }: ClusterPod): boolean => metadata.annotations?.[`${prefix}readiness`] === "true";
   return [
-    ...unprobedFindings(pods, asks),
+    ...unprobedFindings(pods, settings),
     ...orderedFindings(seenItems(drain.statefulSets), pods, networks),
-    ...serviceFindings(seenItems(drain.services), pods, settings),
+    ...serviceFindings(
+      seenItems(drain.services).filter((one) => pods.some((pod) => leadsToPeerPort(one, pod, settings))),
+    ),
   ];
 }
 

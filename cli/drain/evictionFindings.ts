@@ -1,15 +1,21 @@
-import { prefix } from "../../lib/contract/names.ts";
+import { annotations } from "../../lib/contract/names.ts";
 import { objectKey } from "../../lib/kube/KubeObject.ts";
 import type { Finding } from "../Finding.ts";
 import { countSelected, type Coverage, coverageOf, isOperators, selects } from "./Coverage.ts";
-import { type DrainNetwork, listPods, listSome } from "./DrainNetwork.ts";
+import { type DrainNetwork, listPods, listSome, type Member } from "./DrainNetwork.ts";
 import { type Budget, followsCore } from "./observeDrain.ts";
 import { describeProposal, proposeBudgets, type Surroundings } from "./proposeBudgets.ts";
 
 const moveFirst =
   "cordon the node and run: kubectl stellar-peers rollout --restart --node NODE --disable-eviction";
 
-const readinessAdvice = `set the chart's agent.readiness=true or the annotation ${prefix}readiness, and run "kubectl stellar-peers rollout --restart"`;
+const readinessAdvice = `set the chart's agent.readiness=true or the annotation ${annotations.readiness}, and run "kubectl stellar-peers rollout --restart"`;
+
+const growthAdvice = "add validators or lower the threshold; a budget could only block the drain";
+
+function describeEarly(members: readonly Member[]): string {
+  return `the readiness of ${listPods(members)} does not wait for a synced Core`;
+}
 
 function listBudgets(budgets: readonly Budget[]): string {
   return listSome(budgets.map(objectKey));
@@ -63,18 +69,15 @@ function unsafeFindings(
   const isEarly = margin.lossWithin([...coverage, { keys: early.map(({ key }) => key), limit: Infinity }]);
   if (!loss && !isEarly) return [];
   const cost = (loss ?? isEarly) === "organization" ? " and keep each organization present" : "";
-  const needsProbe = early.length > 0 && margin.spare > 0;
+  const isHopeless = loss !== undefined && margin.spare === 0;
+  const needsProbe = early.length > 0 && !isHopeless;
   const reasons = [
     ...(loss ? [listSome(open.map(describeCoverage))] : []),
-    ...(needsProbe ? [`the readiness of ${listPods(early)} does not wait for a synced Core`] : []),
+    ...(needsProbe ? [describeEarly(early)] : []),
   ];
-  const steps =
-    margin.spare === 0
-      ? ["add validators or lower the threshold; a budget could only block the drain"]
-      : [
-          ...(needsProbe ? [readinessAdvice] : []),
-          ...(loss ? [adviseBudgets(network, coverage, around)] : []),
-        ];
+  const steps = isHopeless
+    ? [growthAdvice]
+    : [...(needsProbe ? [readinessAdvice] : []), ...(loss ? [adviseBudgets(network, coverage, around)] : [])];
   const detail = `${describeSpare(network)}${cost}, but ${reasons.join(", and ")}`;
   return [{ severity: "note", code: "drain-unsafe", detail, action: steps.join("; ") }];
 }
@@ -104,6 +107,20 @@ function blockedFindings(
     ? adviseBudgets(network, coverage, around)
     : `before each drain, ${moveFirst}${force}`;
   return [{ severity: "note", code: "drain-blocked", detail, action }];
+}
+
+/** What is certain if the budgets can't be read: none that allows an eviction would protect the network. Pure. */
+export function findingsForAnyBudget(network: DrainNetwork): readonly Finding[] {
+  const { margin, members } = network;
+  const early = members.filter(({ pod }) => !followsCore(pod));
+  if (margin.spare > 0 && !margin.lossWithout(early.map(({ key }) => key))) return [];
+  const reason = margin.spare > 0 ? `, and ${describeEarly(early)}` : "";
+  const detail = `${describeSpare(network)}${reason}, so only a budget that blocks the drain protects it`;
+  const action =
+    margin.spare > 0
+      ? `${readinessAdvice}; to get the right budget, run this as a user who may list PodDisruptionBudgets`
+      : growthAdvice;
+  return [{ severity: "note", code: "drain-unsafe", detail, action }];
 }
 
 /** Whether evictions can take more validators than a network can spare, or can't take one at all. Pure. */

@@ -1,11 +1,12 @@
 import type { V1PodDisruptionBudget } from "@kubernetes/client-node";
+import { names } from "../../lib/contract/names.ts";
 import { ApiError } from "../../lib/kube/ApiError.ts";
 import { type KeptKind, keptMetadata } from "../../lib/kube/keepFields.ts";
 import type { Collection } from "../../lib/kube/KubeApi.ts";
 import type { ClusterPod, KubeObject, Service, Wire } from "../../lib/kube/KubeObject.ts";
+import { hasCoreProbe } from "../../webhook/inject/readiness.ts";
 import type { Observed } from "../cluster/observe.ts";
 import type { ClusterApi } from "../cluster/openCluster.ts";
-import { agentOf } from "../cluster/podContainers.ts";
 import type { Workload } from "../rollout/observeOwner.ts";
 
 export type Budget = KubeObject & Wire<V1PodDisruptionBudget>;
@@ -68,19 +69,18 @@ function scopeOf(pods: readonly ClusterPod[]): { readonly namespace?: string } {
   return namespace === undefined || others.length > 0 ? {} : { namespace };
 }
 
-/** True if the pod is Ready only while its Core is healthy. A mesh may have rewritten the probe's path. */
+/** True if the pod is Ready only while its Core is healthy. Misses a user's own probe that a mesh has rewritten. */
 export function followsCore(pod: ClusterPod): boolean {
-  return agentOf(pod)?.readinessProbe !== undefined;
+  const paths = pod.spec?.containers.map(({ readinessProbe }) => readinessProbe?.httpGet?.path) ?? [];
+  return hasCoreProbe(pod) || paths.includes(names.coreHealthPath);
 }
 
-/** The Services that may select these pods. */
-export async function observeServices(
+export function observeServices(
   api: Lister,
-  pods: readonly ClusterPod[],
+  namespace: string,
   signal: AbortSignal,
 ): Promise<DrainObservation["services"]> {
-  if (pods.length === 0) return { state: "absent" };
-  return list(api, { apiVersion: "v1", kind: "Service", ...scopeOf(pods) }, kept.service, signal);
+  return list(api, { apiVersion: "v1", kind: "Service", namespace }, kept.service, signal);
 }
 
 /** Sends at most four requests, all at once. */
@@ -102,7 +102,7 @@ export async function observeDrain(
       { apiVersion: "policy/v1", kind: "PodDisruptionBudget", ...scopeOf(pods) },
       kept.budget,
     ),
-    observeServices(api, pods, signal),
+    read<Service>(pods, { apiVersion: "v1", kind: "Service", ...scopeOf(pods) }, kept.service),
     read(pods, { apiVersion: "v1", kind: "Node", labelSelector: zoneLabel }, kept.node),
     read<Workload>(
       probed,

@@ -1,3 +1,4 @@
+import { createHash } from "node:crypto";
 import { labels } from "../../lib/contract/names.ts";
 import { type ClusterPod, objectKey } from "../../lib/kube/KubeObject.ts";
 import { type LabelSelector, matchesSelector } from "../../lib/kube/matchesSelector.ts";
@@ -84,9 +85,13 @@ function budgetFor(
   const neighbors = pods.filter((pod) => pod.metadata.namespace === namespace && !own.includes(pod));
   const selector = chooseSelector(own, neighbors);
   // `kubectl apply` would keep the fields of a present budget that was created in another way, so the name is new.
+  // Beside other pods it must also differ from that for another network.
   const isTaken = (name: string): boolean => budgets.some((one) => objectKey(one) === `${namespace}/${name}`);
-  const names = [...(neighbors.length === 0 ? [usualName] : []), `${usualName}-${first}`];
-  const name = names.find((one) => !isTaken(one)) ?? `${usualName}-${first}-${budgets.length}`;
+  const uniqueName = `${usualName}-${createHash("sha256")
+    .update([first, ...budgets.map(objectKey)].join())
+    .digest("hex")
+    .slice(0, 5)}`;
+  const name = neighbors.length === 0 && !isTaken(usualName) ? usualName : uniqueName;
   const minAvailable = Math.max(0, own.length - limit);
   return (
     selector && {

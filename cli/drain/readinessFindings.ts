@@ -1,31 +1,38 @@
-import { prefix } from "../../lib/contract/names.ts";
+import { annotations } from "../../lib/contract/names.ts";
 import { isSatisfied } from "../../lib/contract/QuorumSet.ts";
 import { type ClusterPod, objectKey } from "../../lib/kube/KubeObject.ts";
-import { meshExclusions } from "../../webhook/inject/meshExclusions.ts";
+import { readAgentOptions } from "../../webhook/inject/agentOptions.ts";
+import type { InjectionSettings } from "../../webhook/inject/injectionSettings.ts";
+import { findReadinessObstacle } from "../../webhook/inject/readiness.ts";
 import { isInjected } from "../cluster/podContainers.ts";
 import type { Finding } from "../Finding.ts";
 import { membersOf, type Workload } from "../rollout/observeOwner.ts";
 import type { DrainNetwork } from "./DrainNetwork.ts";
 import { followsCore } from "./observeDrain.ts";
 
-/** Why the kubelet can't probe a pod's agent. */
-function findProbeObstacle({ spec }: ClusterPod): string | undefined {
-  const containers = [...(spec?.containers ?? []), ...(spec?.initContainers ?? [])];
-  const proxy = containers.find(({ name }) => meshExclusions.some((mesh) => mesh.proxy === name));
-  return proxy && `${proxy.name} may block the kubelet's probes`;
-}
+const obstacles = {
+  mesh: {
+    why: "its mesh's proxy would refuse the kubelet",
+    action:
+      "give Core's container a readiness probe for /core/healthz on the agent's port, or before each drain, cordon the node and run: kubectl stellar-peers rollout --restart --node NODE",
+  },
+  "earlier-agent": {
+    why: "agents before 0.4.0 lack /core/healthz",
+    action: "give it a newer agent, and run: kubectl stellar-peers rollout --restart",
+  },
+} as const;
 
 /** The pods that ask for readiness and can't have it. Pure. */
 export function unprobedFindings(
   pods: readonly ClusterPod[],
-  asks: (pod: ClusterPod) => boolean,
+  settings: InjectionSettings,
 ): readonly Finding[] {
   return pods.flatMap((pod): readonly Finding[] => {
-    const obstacle = isInjected(pod) && !followsCore(pod) && asks(pod) ? findProbeObstacle(pod) : undefined;
-    if (obstacle === undefined) return [];
-    const detail = `${objectKey(pod)} has no readiness probe on its agent, because ${obstacle}`;
-    const action =
-      "before each drain, cordon the node and run: kubectl stellar-peers rollout --restart --node NODE";
+    const { image, readiness } = readAgentOptions(pod, settings).options;
+    const obstacle = readiness && isInjected(pod) && !followsCore(pod) && findReadinessObstacle(pod, image);
+    if (!obstacle) return [];
+    const { action, why } = obstacles[obstacle];
+    const detail = `${objectKey(pod)}: its agent gets no readiness probe, because ${why}`;
     return [{ severity: "note", code: "readiness-not-probed", detail, pod: objectKey(pod), action }];
   });
 }
@@ -56,7 +63,7 @@ export function orderedFindings(
     // The key of a pod that does not exist yet is unknown, and looks like that of a validator outside the cluster.
     if (!isStuck && names.every((name) => voters.has(name))) return [];
     const detail = `StatefulSet ${objectKey(set)} is OrderedReady: it creates the other pods only when ${first} is Ready, which never happens ${isStuck ? "after a cold start, because" : "if"} its quorum needs them`;
-    const action = `delete the StatefulSet with --cascade=orphan and create it with podManagementPolicy: Parallel, or set the annotation ${prefix}readiness to "false"`;
+    const action = `delete the StatefulSet with --cascade=orphan and create it with podManagementPolicy: Parallel, or set the annotation ${annotations.readiness} to "false"`;
     return [{ severity: "note", code: "readiness-blocks-start", detail, action }];
   });
 }

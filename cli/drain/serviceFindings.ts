@@ -1,6 +1,6 @@
 import type { ClusterPod, Service } from "../../lib/kube/KubeObject.ts";
 import { matchesSelector } from "../../lib/kube/matchesSelector.ts";
-import { type CorePorts, corePortsOf } from "../../webhook/inject/corePorts.ts";
+import { type CorePorts, corePortsOf, portNames, standardPorts } from "../../webhook/inject/corePorts.ts";
 import type { Finding } from "../Finding.ts";
 import { isOperators } from "./Coverage.ts";
 import { listSome } from "./DrainNetwork.ts";
@@ -8,7 +8,7 @@ import { listSome } from "./DrainNetwork.ts";
 const patch = JSON.stringify({ spec: { publishNotReadyAddresses: true } });
 
 /** A Service without a selector, or with an empty one, selects no pod. */
-function leadsToPeerPort({ metadata, spec }: Service, pod: ClusterPod, defaults: CorePorts): boolean {
+export function leadsToPeerPort({ metadata, spec }: Service, pod: ClusterPod, defaults: CorePorts): boolean {
   const { ports = [], selector = {} } = spec ?? {};
   if (metadata.namespace !== pod.metadata.namespace || Object.keys(selector).length === 0) return false;
   if (!matchesSelector(pod.metadata.labels ?? {}, { matchLabels: selector })) return false;
@@ -23,16 +23,16 @@ function leadsToPeerPort({ metadata, spec }: Service, pod: ClusterPod, defaults:
   });
 }
 
-/** For each namespace, the Services that close Core's peer port while one of these pods is unready. Pure. */
-export function serviceFindings(
-  services: readonly Service[],
-  pods: readonly ClusterPod[],
-  defaults: CorePorts,
-): readonly Finding[] {
-  const closing = services.filter(
-    (service) =>
-      !service.spec?.publishNotReadyAddresses && pods.some((pod) => leadsToPeerPort(service, pod, defaults)),
-  );
+/** True if a Service looks like that of a peer port, before any pod behind it is labeled as a validator. */
+export function hasUsualPeerPort({ spec }: Service): boolean {
+  const usual = new Set<unknown>([standardPorts.peer, portNames.chart.peer]);
+  const isUsual = spec?.ports?.some(({ port, targetPort = port }) => usual.has(targetPort)) ?? false;
+  return isUsual && Object.keys(spec?.selector ?? {}).length > 0;
+}
+
+/** For each namespace, the Services among these of Core's peer port that close while a pod is unready. Pure. */
+export function serviceFindings(services: readonly Service[]): readonly Finding[] {
+  const closing = services.filter(({ spec }) => !spec?.publishNotReadyAddresses);
   return [...Map.groupBy(closing, ({ metadata }) => metadata.namespace)].map(([namespace, own]) => {
     const names = own.map(({ metadata }) => metadata.name ?? "");
     const where = own.some(isOperators)

@@ -8,7 +8,8 @@ import { neighborsOf, stalledAfterSeconds } from "./decideRestart.ts";
 import { decideReturn } from "./decideReturn.ts";
 import { chooseTurn, decideTurn, type Target, type TurnDecision, withoutSkipped } from "./decideTurn.ts";
 import type { RestartStep } from "./planRollout.ts";
-import { grace, rehearseRemoval, removePod, type RestartOptions } from "./removePod.ts";
+import { requestRemoval } from "./rehearseRestart.ts";
+import { grace, readAnswer, rehearseRemoval, type RestartOptions } from "./removePod.ts";
 import { isDown, isStranded, startGrace } from "./returning.ts";
 import type { RolloutContext } from "./RolloutApi.ts";
 import { type Check, waitFor, type Waiting } from "./waitFor.ts";
@@ -111,7 +112,9 @@ export class Restarter {
     if (objection) return objection;
     const removal = describeRemoval(turn.step, turn.validator, survey);
     this.#open.set(turn.step, removal);
-    const refusal = await removePod(turn, survey, options, context);
+    const answer = await requestRemoval(turn.validator.pod, { ...options, dryRun: false }, context);
+    if (!["admitted", "unavailable", "gone"].includes(answer.state)) this.#open.delete(turn.step);
+    const refusal = readAnswer(answer, turn, survey);
     if (refusal) return refusal;
     options.onProgress(
       turn.step,

@@ -64,7 +64,11 @@ async function checkReplacement(
 }
 
 /** A budget that awaits a pod on its way back is worth the wait. @throws CommandError for a refusal */
-function readAnswer(answer: RemovalAnswer, { validator }: Target, survey: Survey): Waiting | undefined {
+export function readAnswer(
+  answer: RemovalAnswer,
+  { validator }: Target,
+  survey: Survey,
+): Waiting | undefined {
   const { name, pod } = validator;
   if (answer.state === "admitted") return undefined;
   if (answer.state === "refused" || answer.state === "untried")
@@ -96,15 +100,4 @@ export async function rehearseRemoval(
     readAnswer(await requestRemoval(pod, { ...options, dryRun: true }, context), target, survey);
   if (objection || context.clock.now() - survey.now <= freshFor) return objection;
   return { pod: name, waiting: "the API server is slow, so the Cores must be asked again" };
-}
-
-/** Evicts or deletes a pod. Resolves with the reason to wait if the server did not. @throws CommandError */
-export async function removePod(
-  target: Target,
-  survey: Survey,
-  { disableEviction }: RestartOptions,
-  context: RolloutContext,
-): Promise<Waiting | undefined> {
-  const answer = await requestRemoval(target.validator.pod, { disableEviction, dryRun: false }, context);
-  return readAnswer(answer, target, survey);
 }

@@ -30,7 +30,7 @@ const container = {
   env: keepAgentVariables,
   resources: true,
   restartPolicy: true,
-  readinessProbe: { periodSeconds: true },
+  readinessProbe: { httpGet: { path: true } },
 } as const;
 
 /**

@@ -45,6 +45,8 @@ This changes nothing. It queries agents through the API server, with your own pe
 port-forward where the server can't reach them. The chart's ClusterRole
 RELEASE-viewer grants all required permissions.
 
+To judge a node drain, it also lists PodDisruptionBudgets, Services, StatefulSets and nodes, if you may.
+
 Exit codes: 0 all is well, 1 something is wrong (a problem or a warning), 3 nothing wrong was found, but some data
 could not be read.
 `;

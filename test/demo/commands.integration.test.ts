@@ -80,13 +80,14 @@ describe("the command line in the demo's cluster", () => {
     const output = await statusShows(allWell);
     assert.match(
       output,
-      /^no problems found\n\nwebhook +stellar-system\/stellar-peer-discovery, [\d.]+, 1 of 1 available/,
+      /^no problems found\nnote drain-unsafe.*\n( {2}.*\n)+note validators-concentrated.*\n( {2}.*\n)+\nwebhook +stellar-system\/stellar-peer-discovery, [\d.]+, 1 of 1 available/,
     );
     assert.doesNotMatch(output, /unknown|\?/);
   });
 
   const printed = {
-    check: /^ok {2}1 webhook, 4 listed validators, 4 agents\nexit 0$/,
+    check:
+      /^ok {2}1 webhook, 4 listed validators, 4 agents\n {2}note drain-unsafe[^]*node drain: unsafe.*\nexit 0$/,
     "check --pre -n stellar":
       /^(ok .*\n){2}wrong {2}other releases.*\n.*installed-already[^]*\n(ok .*\n){3}exit 1$/,
     version: /^client +(\S+)\nwebhook +\1 .*\nagents +\1 \(4 pods\)\nexit 0$/,

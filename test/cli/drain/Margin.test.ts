@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { Margin } from "../../../cli/drain/Margin.ts";
 import { largestQuorum, type QuorumSet } from "../../../lib/contract/QuorumSet.ts";
 import { of } from "../rollout/quorumFixtures.ts";

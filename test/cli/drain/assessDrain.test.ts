@@ -1,10 +1,12 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
+import { namesIn } from "../../../cli/bug-report/namesIn.ts";
+import { nameReplacer } from "../../../cli/bug-report/redact.ts";
 import { assessDrain } from "../../../cli/drain/assessDrain.ts";
 import { type Budget, observeDrain, zoneLabel } from "../../../cli/drain/observeDrain.ts";
 import type { Workload } from "../../../cli/rollout/observeOwner.ts";
 import type { StatusObservation } from "../../../cli/status/StatusObservation.ts";
-import { labels } from "../../../lib/contract/names.ts";
+import { annotations, labels } from "../../../lib/contract/names.ts";
 import { ApiError } from "../../../lib/kube/ApiError.ts";
 import type { Service } from "../../../lib/kube/KubeObject.ts";
 import { agentAnswer } from "../../lab/fixtures/statusObservation.ts";
@@ -196,6 +198,29 @@ describe("a drain is unknown, and no budget is printed,", () => {
     });
 });
 
+test("validators without readiness are unsafe even if the budgets can't be read", () => {
+  const pods = letters.map((name) => validator(name, { readiness: false }));
+  const { found, text } = assess(
+    drainFleet(pods, threeOfFour, { budgets: { state: "unknown", detail: "no" } }),
+  );
+  assert.deepEqual(found, ["unsafe", "drain-unsafe"]);
+  assert.doesNotMatch(text, /kubectl apply/);
+});
+
+test("a bug report replaces the names that the notes print", () => {
+  const pods = letters.map((name) => validator(name, { labels: { "acme.example/tier": "acme-gold" } }));
+  const nodes = pods.map(({ spec }) => ({
+    apiVersion: "v1",
+    kind: "Node",
+    metadata: { name: spec?.nodeName ?? "", labels: { [zoneLabel]: "acme-east" } },
+  }));
+  const drain = { budgets: seen(budget("acme-budget", { minAvailable: 1 })), nodes: seen(...nodes) };
+  const fleet = drainFleet([...pods, validator("watcher")], threeOfFour, drain);
+  const { text } = assess(fleet);
+  assert.match(text, /acme-budget.*acme-gold[^]*acme-east/);
+  assert.doesNotMatch(nameReplacer(namesIn(fleet, [], [], [text]))(text), /acme/);
+});
+
 test("a Service is noted only if it leads to a validator's peer port and waits for readiness", () => {
   const service = (name: string, spec: object): Service => ({
     apiVersion: "v1",
@@ -214,6 +239,28 @@ test("a Service is noted only if it leads to a validator's peer port and waits f
   const { found, text } = assess(drainFleet(four, threeOfFour, { budgets, services }));
   assert.deepEqual(found, ["safe", "peer-service-needs-ready"]);
   assert.match(text, /kubectl -n stellar patch service plain named -p/);
+});
+
+test("a pod that asks for readiness beside a mesh's proxy is noted, unless it has a probe of its own", () => {
+  const isNoted = (readiness: string, proxy: object, path = "/") => {
+    const pod = validator("a", { readiness: false });
+    const probed = { name: "other", readinessProbe: { httpGet: { path, port: 11_627 } } };
+    const spec = { containers: [...(pod.spec?.containers ?? []), probed, { name: "proxy", ...proxy }] };
+    const metadata = { ...pod.metadata, annotations: { [annotations.readiness]: readiness } };
+    return assess(drainFleet([{ ...pod, metadata, spec }], threeOfFour)).found.includes(
+      "readiness-not-probed",
+    );
+  };
+  const istio = { name: "istio-proxy" };
+  assert.deepEqual(
+    [
+      isNoted("true", istio),
+      isNoted("false", istio),
+      isNoted("true", {}),
+      isNoted("true", istio, "/core/healthz"),
+    ],
+    [true, false, false, false],
+  );
 });
 
 test("an OrderedReady StatefulSet with readiness is noted if its first pod needs the others", () => {

@@ -2,6 +2,7 @@ import type { DrainObservation } from "../../../cli/drain/observeDrain.ts";
 import type { StatusObservation } from "../../../cli/status/StatusObservation.ts";
 import { labels, names } from "../../../lib/contract/names.ts";
 import type { QuorumSet } from "../../../lib/contract/QuorumSet.ts";
+import { agentVariables } from "../../../lib/contract/settings/agentVariables.ts";
 import { type ClusterPod, objectKey } from "../../../lib/kube/KubeObject.ts";
 import { agentAnswer, statusObservation } from "../../lab/fixtures/statusObservation.ts";
 
@@ -16,7 +17,7 @@ interface PodOptions {
 export function validator(name: string, options: PodOptions = {}): ClusterPod {
   const { namespace = "stellar", node = `node-${name}`, readiness = true } = options;
   const own = { [labels.nodeType]: "Validator", [labels.injected]: "true", app: name, ...options.labels };
-  const probe = { readinessProbe: { httpGet: { path: "/core/healthz", port: 11_627 } } };
+  const probe = { env: [{ name: agentVariables.readinessProbe.variable, value: "true" }] };
   const containers = [
     { name: "core", image: "stellar-core:27", ports: [{ name: "peer", containerPort: 11_625 }] },
     { name: names.container, image: "agent:1", ...(readiness && probe) },

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { agentOf } from "../../../cli/cluster/podContainers.ts";
+import { ApiError } from "../../../lib/kube/ApiError.ts";
 import { neverAborted } from "../../lab/neverAborted.ts";
 import { namespace } from "../../lab/scenes/RolloutCluster.ts";
 import { onLine, RolloutScene } from "./RolloutScene.ts";
@@ -40,6 +41,16 @@ describe("restarts", () => {
     assert.deepEqual(scene.cluster.history, []);
     assert.equal((await scene.run("--yes --restart=all --force")).code, 0);
     assert.deepEqual([scene.cluster.history, scene.mostStopped], [evictions("abc"), 1]);
+  });
+
+  test("do not call a pod down whose eviction the server refused after the dry run", async () => {
+    const scene = await RolloutScene.open("abcd");
+    const evict = scene.cluster.evict.bind(scene.cluster);
+    const refusal = new ApiError({ status: 403, reason: "Forbidden", message: "change freeze" });
+    scene.cluster.evict = (pod, options) => (options.dryRun ? evict(pod, options) : Promise.reject(refusal));
+    const { error } = await scene.run("--yes --restart=all");
+    assert.match(error, /change freeze/);
+    assert.doesNotMatch(error, /Still down/);
   });
 
   test("are refused for the only validator of a network", async () => {
