@@ -31,19 +31,23 @@ export const restraintMs = 30_000;
 const paceMs = 1_000;
 
 /**
- * True if Core dials nobody, and would without the agent's connections. Within their share these are to blame only while
- * no peer has called: with all of its slots in use, Core replaces a peer each minute by itself.
+ * The connections to blame if Core dials nobody, and would without them. Within their share, they count only once Core
+ * has had its chance, and those with members of its quorum set only while no peer has called: Core needs these too, and
+ * with all of its slots in use it replaces a peer each minute by itself.
  */
-function isCrowdedOut({ hasInbound, limit, ours, outbound, share }: SlotUse, hadItsChance: boolean): boolean {
-  const isToBlame = ours.length > share || (!hasInbound && hadItsChance);
-  return outbound >= limit && outbound - ours.length < limit && isToBlame;
+function findBlamed(use: SlotUse, hadItsChance: boolean, { snapshot }: SlotsInput): readonly CorePeer[] {
+  const { hasInbound, limit, ours, outbound, share } = use;
+  if (outbound < limit || outbound - ours.length >= limit) return [];
+  if (ours.length > share) return ours;
+  if (!hadItsChance) return [];
+  return hasInbound ? ours.filter(({ id }) => snapshot.core.quorum?.members.has(id) === false) : ours;
 }
 
 /** Validators of other namespaces go first and members of the quorum set last, each the youngest first. */
-function pickYield(use: SlotUse, { snapshot }: SlotsInput): SlotStep | undefined {
+function pickYield(blamed: readonly CorePeer[], { snapshot }: SlotsInput): SlotStep | undefined {
   const { core, roster, targets } = snapshot;
   const candidates = targets.flatMap(({ connection, peer }) => {
-    if (!connection || !use.ours.includes(connection)) return [];
+    if (!connection || !blamed.includes(connection)) return [];
     const isMember = core.quorum?.members.has(connection.id) === true;
     const rank = isMember ? 2 : roster.standings.get(peer.peerString)?.isLastResort === false ? 1 : 0;
     return [{ connection, peer, rank }];
@@ -65,8 +69,8 @@ export function decideGiveBack(use: SlotUse, input: SlotsInput): GiveBack {
   const isStarting = now - history.slots.ableSince < startGraceMs;
   const yields = history.slots.yieldedAt.filter((at) => now - at < yieldWindowMs);
   const isUnsettled = isStarting || now < history.slots.nextDialAt;
-  if (!isCrowdedOut(use, history.slots.hadQuorum || !isStarting))
-    return { dueIn: isUnsettled && lacksQuorum(input) ? paceMs : Infinity };
+  const blamed = findBlamed(use, history.slots.hadQuorum || !isStarting, input);
+  if (blamed.length === 0) return { dueIn: isUnsettled && lacksQuorum(input) ? paceMs : Infinity };
   if (!lacksQuorum(input)) return { dueIn: Math.max(paceMs, stallsInMs(core.info.value)) };
   if (isStarting && roster.need === "unknown") return { dueIn: paceMs };
   const isAllowed = dropSettingOf(settings) === "auto";
@@ -76,7 +80,7 @@ export function decideGiveBack(use: SlotUse, input: SlotsInput): GiveBack {
   // Within its share, the agent dials the validator again, so tries after that would only make it flap.
   const isSameTry = now < (yields[0] ?? Infinity) + restraintMs;
   const hasTries = yields.length < maxYields && (use.ours.length > use.share || isSameTry);
-  const step = isAllowed && hasTries ? pickYield(use, input) : undefined;
+  const step = isAllowed && hasTries ? pickYield(blamed, input) : undefined;
   if (step) return { step, dueIn: paceMs };
   const noDrop = isAllowed ? "backoff" : "disabled";
   return { noRoom: { limit: use.limit, validators: use.ours.length, noDrop }, dueIn: Infinity };

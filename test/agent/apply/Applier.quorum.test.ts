@@ -155,6 +155,29 @@ describe("an agent whose Core needs a validator that is not listed", () => {
       );
     });
 
+  for (const isMember of [false, true])
+    it(`frees one of three full slots, with a caller, unless a member of the quorum set has it: ${isMember}`, async () => {
+      const core = {
+        outboundSlots: 3,
+        knownPeers: [outsideAt(1)],
+        ...needing("v1", "top", isMember ? "v2" : "v1"),
+      };
+      scene = new ApplierScene({
+        validators: 2,
+        environment: { DROP_PEERS: "auto", MAX_DIALED_PEERS: "3" },
+        core,
+      });
+      scene.join(makeValidator(2), { passive: true, ...needing("v2") });
+      scene.core.start();
+      const idle = [2, 3].map((index) => startOutside(`idle-${index}`, index, needing("nobody")).address);
+      for (const address of [...idle, makeValidator(2).peerString])
+        scene.network.connect(scene.core, address);
+      scene.network.connect(startOutside("caller", 4, needing("nobody")), scene.core.address);
+      startOutside("top", 1, needing("top"));
+      await scene.publish().run().clock.advance(30_000);
+      assert.deepEqual([dropped().includes("v2"), outbound().includes("top")], [!isMember, !isMember]);
+    });
+
   it("does not take another namespace's word that the quorum is all listed", async () => {
     const [liar = makeValidator(20), ...rest] = tenants(8);
     besideOthers([liar, ...rest]);
