@@ -13,6 +13,9 @@ const home = "east";
 
 const outsideName = "outside";
 
+/** Probability that two idle watchers and a relay fill all slots, so that a sibling takes a drop. */
+const hasTightSlots = 0.3;
+
 interface OutsideQuorumOptions {
   readonly random: SeededRandom;
   readonly network: TwinNetwork;
@@ -42,14 +45,14 @@ export class OutsideQuorum {
     this.#options = options;
     network.keepTwinsIn(new FakeNetwork({ random: random.fork() }));
     this.#validator = this.#start(outsideName, outsideName);
-    this.path = random.chance(0.5) ? this.#validator : this.#start("relay", outsideName);
-    const idle = ["idle-1", "idle-2"]
-      .slice(random.pick([0, 0, 1, 2]))
-      .map((name) => this.#start(name, "absent"));
+    const isTight = random.chance(hasTightSlots);
+    this.path = isTight || random.chance(0.3) ? this.#start("relay", outsideName) : this.#validator;
+    const idleCount = isTight ? 2 : random.pick([0, 1, 2, 2]);
+    const idle = ["idle-1", "idle-2"].slice(0, idleCount).map((name) => this.#start(name, "absent"));
     const known = [...idle, this.path];
     this.#configuration = {
       knownPeers: known.map(({ address }) => address),
-      outboundSlots: random.pick([3, 4, 8, 8]),
+      outboundSlots: isTight ? 3 : random.pick([3, 4, 8, 8, 8]),
       ...(random.chance(0.3) && { preferredKeys: [random.pick(known).key] }),
     };
     this.#losesDatabase = random.pick([0, 0.5, 1]);
@@ -73,6 +76,11 @@ export class OutsideQuorum {
     };
   }
 
+  /** Sometimes the validator stops just after an agent has made room. To that agent, its drop has stopped the ledgers. */
+  drawAfterDrop(): Fault | undefined {
+    return this.#options.random.chance(0.3) ? this.restart(this.#validator, 50_000) : undefined;
+  }
+
   /** Restarts a Core outside the cluster, at once or after a few seconds. */
   drawRestart(): Fault {
     const { random } = this.#options;
@@ -87,6 +95,11 @@ export class OutsideQuorum {
       this.#connectRelay();
     };
     return { what: `${core.key} restarts`, begin: () => core.stop(), end: start, longest };
+  }
+
+  startAll(): void {
+    for (const core of this.#cores) if (!core.running) core.start();
+    this.#connectRelay();
   }
 
   #connectRelay(): void {

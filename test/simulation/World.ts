@@ -268,6 +268,7 @@ export class World {
         if (event === "core.drop" && fields["reason"] === "room") {
           const pod = cluster.running().find((each) => each.pod.agent?.process === process)?.pod;
           if (pod) this.dropRules.madeRoom(pod, String(fields["peer"]));
+          if (!this.calm) void this.befall(this.peering.outside?.drawAfterDrop());
         }
         if (event === "discovery.synced") process.syncedAt = time.now();
         if (event === "discovery.failed") process.hasFailed = true;

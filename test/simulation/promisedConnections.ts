@@ -74,7 +74,7 @@ function mayMakeRoom(world: World, pod: ValidatorPod, other: CoreModel): boolean
 
 /**
  * True if the pod's agent may have to leave its other slots to Core: it has two outbound validators, and the quorum set
- * that it read has a member that the list does not show.
+ * that it read has a member that the list does not show, or too few members for its threshold.
  */
 export function leavesRoom({ cluster, dropRules, peering }: World, { agent, core }: ValidatorPod): boolean {
   const isListed = (each: CoreModel): boolean => dropRules.isValidator(each) || peering.isStatic(each);
@@ -83,7 +83,9 @@ export function leavesRoom({ cluster, dropRules, peering }: World, { agent, core
     running.filter((each) => isListed(each) && each.passphrase === core.passphrase).map(({ key }) => key),
   );
   const members = [...(agent?.quorumSet?.keys ?? [])];
-  const isAllListed = members.length > 0 && members.every((key) => listed.has(key));
+  const isAllListed =
+    members.length >= Math.max(1, cluster.network.quorumSetOf(core).threshold) &&
+    members.every((key) => listed.has(key));
   return !isAllListed && taken(core, "outbound").filter(({ other }) => isListed(other)).length >= 2;
 }
 

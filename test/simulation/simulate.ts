@@ -285,6 +285,7 @@ async function settle(world: World): Promise<void> {
   trace.add("world", "the faults are over");
   world.calm = true;
   cluster.refusesLists = false;
+  world.peering.outside?.startAll();
   for (const start of world.starting) {
     world.starting.delete(start);
     await start();
