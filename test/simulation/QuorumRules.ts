@@ -19,7 +19,12 @@ export class QuorumRules {
 
   check(agent: SimulatedAgent, pod: ValidatorPod): void {
     const { cluster, rules, time } = this.#world;
-    if (!this.#isBehind(pod.core) || !agent.isUndisturbed(1_000) || isReported(agent, pod)) {
+    if (
+      !this.#isBehind(pod.core) ||
+      !agent.isUndisturbed(1_000) ||
+      isReported(agent, pod) ||
+      isFullUnseen(pod)
+    ) {
       this.#behindSince.delete(agent);
       return;
     }
@@ -48,6 +53,16 @@ export class QuorumRules {
       outboundOf(connections).length >= effectiveLimit(core.outboundSlots, connections)
     );
   }
+}
+
+/**
+ * A known limit: Core does not show its slots. If a peer has called and Core has fewer than MAX_DIALED_PEERS, its agent
+ * can't see that they are full.
+ */
+function isFullUnseen({ core, maxDialedPeers }: ValidatorPod): boolean {
+  const connections = core.options.network.connectionsOf(core);
+  const outbound = outboundOf(connections).length;
+  return outbound >= core.outboundSlots && outbound < effectiveLimit(maxDialedPeers, connections);
 }
 
 /** An agent that may not give a slot back has to say that Core lacks one. */

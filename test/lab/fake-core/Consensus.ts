@@ -107,6 +107,9 @@ export class Consensus {
       if (head === undefined) tracking.catchUp = undefined;
       else if (database.ledger < head && isNear(core, head)) tracking.close(head, closedAt ?? now, now);
       else if (database.ledger < head && !tracking.catchUp) this.#catchUp(core);
+      // Its peers send a restarted Core the votes on their last ledgers.
+      const isInStep = head !== undefined && head > 1 && database.ledger === head;
+      if (isInStep && tracking.votes.length === 0) tracking.hear(voters.map(({ key }) => key));
     }
   }
 
