@@ -4,6 +4,7 @@ import type { FakeConnection } from "../lab/fake-core/CoreNetwork.ts";
 /** The truth about a Core at the moment when its agent read its peers. Rules judge the agent's next step by it. */
 export interface CoreLook {
   readonly at: number;
+  readonly startedOn: string;
   readonly connections: readonly FakeConnection[];
   /** The state that `/info` had just shown. */
   readonly state: string;
@@ -22,6 +23,7 @@ export function lookAt(core: CoreModel): CoreLook {
   const isRecent = ledgerAgeSeconds < 10 && closedAt >= (core.tracking?.startedAt ?? Infinity);
   return {
     at: clock.monotonic(),
+    startedOn: core.startedOn,
     connections: network.connectionsOf(core),
     state,
     isClosing: state === "Synced!" && isRecent && core.tracking?.closes === true,

@@ -21,7 +21,7 @@ interface FaultyCoreOptions {
   readonly onDrop: () => void;
   /** Called when Core tells its peers. */
   readonly onPeers: () => void;
-  /** Called when Core tells its quorum set. */
+  /** Called when the agent receives Core's quorum set. */
   readonly onQuorumSet: (keys: ReadonlySet<string>) => void;
 }
 
@@ -59,12 +59,10 @@ export class FaultyCore implements CoreApi {
     });
   }
 
-  quorumSet(signal: AbortSignal): Promise<CoreResult<OwnQuorum>> {
-    return this.#call(signal, async () => {
-      const answer = await this.#options.core.quorumSet(signal);
-      if (answer.ok) this.#options.onQuorumSet(answer.value.members);
-      return answer;
-    });
+  async quorumSet(signal: AbortSignal): Promise<CoreResult<OwnQuorum>> {
+    const answer = await this.#call(signal, () => this.#options.core.quorumSet(signal));
+    if (answer.ok) this.#options.onQuorumSet(answer.value.members);
+    return answer;
   }
 
   messageCounts(signal: AbortSignal): Promise<CoreResult<ReadonlyMap<string, MessageCounts>>> {

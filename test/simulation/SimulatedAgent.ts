@@ -59,7 +59,7 @@ export class SimulatedAgent {
   /** NAMESPACE/POD/UID. */
   readonly identity: string;
   readonly agent: Agent;
-  /** The quorum set that the agent last read, and the start of the Core that told it. */
+  /** The quorum set that the agent first read after this start of Core. A real one does not change until the next. */
   quorumSet: { readonly keys: ReadonlySet<string>; readonly startedOn: string } | undefined;
   look: CoreLook | undefined;
   /** Core heard its quorum just before the agent's last drop. */
@@ -88,7 +88,10 @@ export class SimulatedAgent {
       },
       onConnect: (address) => onConnect(this, address),
       onReload: () => onReload(this),
-      onQuorumSet: (keys) => (this.quorumSet = { keys, startedOn: pod.core.startedOn }),
+      onQuorumSet: (keys) => {
+        const { startedOn } = this.look ?? pod.core;
+        if (this.quorumSet?.startedOn !== startedOn) this.quorumSet = { keys, startedOn };
+      },
     });
     this.agent = new Agent({
       settings: settingsOf(options),

@@ -90,8 +90,8 @@ export function leavesRoom({ cluster, dropRules, peering }: World, { agent, core
 }
 
 function mayDial(world: World, pod: ValidatorPod, other: CoreModel): boolean {
-  if (!world.peering.isCrowded(pod.core)) return true;
   const isListed = world.dropRules.isValidator(other) || world.peering.isStatic(other);
+  if (!world.peering.isCrowded(pod.core)) return isListed;
   return (
     isListed &&
     accepts(other, pod.core, "inbound") &&
