@@ -122,7 +122,14 @@ function testPodMonitor({ rules, podMonitor: monitor }: Monitoring): void {
         sharedNodeIds: [{ nodeId: "G", pods: ["a/v-0", "b/v-0"] }],
         sharedAddresses: [{ address: "127.0.0.6:11625", peers: 2 }],
       } as const;
-      const troubled = { healthy: false, connected: 1, differs: 700_000, quorum: { failAt: 1 }, problems };
+      const troubled = {
+        healthy: false,
+        stalled: true,
+        connected: 1,
+        differs: 700_000,
+        quorum: { failAt: 1 },
+        problems,
+      };
       apply.reconciled({ ...healthy, ...troubled });
       const inventing = (pod: string, metrics: Pod["metrics"]): Pod => ({
         labels: { namespace: "tenant", pod },

@@ -351,17 +351,19 @@ spec:
               Those peers are down, a NetworkPolicy keeps Core's peer port closed between them, or Core has no free slot
               for them. `/status` of the agent names them and how often they were tried; Core itself runs on.
         - alert: StellarPeerNetworkStopped
-          # Agents before 0.4.0 show only whether their Core is healthy.
+          # Agents before 0.4.0 show only whether their Core is healthy. It fires for each namespace, because a pod can
+          # report any number of networks.
           expr: >-
-            min by (cluster, network) (stellar_peer_agent_core_stalled{installation="{{ include "spd.namespace" $ }}"}) == 1
-            unless max by (cluster, network) (stellar_peer_agent_core_healthy{installation="{{ include "spd.namespace" $ }}"}) == 1
+            count by (cluster, namespace) (stellar_peer_agent_core_stalled{installation="{{ include "spd.namespace" $ }}"} == 1
+            unless on (cluster, network) (stellar_peer_agent_core_stalled{installation="{{ include "spd.namespace" $ }}"} == 0
+            or on (cluster, network) stellar_peer_agent_core_healthy{installation="{{ include "spd.namespace" $ }}"} == 1)) > 0
           for: 2m
           labels:
             severity: critical
           annotations:
             runbook_url: {{ include "spd.runbook" $ }}#stellarpeernetworkstopped
             runbook: docs/troubleshooting.md#stellarpeernetworkstopped
-            summary: {{ "No Core of network {{ $labels.network }} closes ledgers." | quote }}
+            summary: {{ "The network of {{ $value }} Cores in namespace {{ $labels.namespace }} closes no ledgers." | quote }}
             description: >-
               Too few validators of their quorum sets take part. `kubectl stellar-peers status` says since when, who is missing,
               and why.
