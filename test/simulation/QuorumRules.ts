@@ -45,12 +45,28 @@ export class QuorumRules {
     const { network } = cluster;
     if (!peering.outside || !core.options.quorumSet) return false;
     if (!network.hearsQuorumAlone(core) || network.hearsQuorum(core)) return false;
+    if (this.#hasOnlyWatchers(core)) return false;
     // Core's backoff is random, so a twin may be luckier.
     const nextAttempt = core.database.peers.get(peering.outside.path.address)?.nextAttempt ?? 0;
     const connections = network.connectionsOf(core);
     return (
       nextAttempt <= time.now() ||
       outboundOf(connections).length >= effectiveLimit(core.outboundSlots, connections)
+    );
+  }
+
+  /**
+   * A known limit: Core remembers a watcher whose agent has called it, and may fill its last slot with it. No list shows
+   * watchers, so its own agent takes that for Core's choice of an outside peer.
+   */
+  #hasOnlyWatchers(core: CoreModel): boolean {
+    const { cluster, dropRules } = this.#world;
+    const connections = cluster.network.connectionsOf(core);
+    const peers = outboundOf(connections).map(({ other }) => other);
+    return (
+      peers.length >= effectiveLimit(core.outboundSlots, connections) &&
+      !peers.some((peer) => dropRules.isValidator(peer)) &&
+      cluster.running().some(({ pod, validator }) => validator.watches && peers.includes(pod.core))
     );
   }
 }
