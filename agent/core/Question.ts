@@ -53,7 +53,11 @@ export interface TopicPolicy {
 const nodeIds = { deadlineMs: 5_000, refresh: 600_000, retry: { initial: 5_000, maximum: 600_000 } };
 
 /** A Core of another network takes twice 5 s to say so; see askNodeId. A silent one is probably starting. */
-const networks = { deadlineMs: 15_000, retry: { initial: 1_000, maximum: 30_000 } };
+const networks = {
+  deadlineMs: 15_000,
+  refresh: { initial: 30_000, maximum: 600_000 },
+  retry: { initial: 1_000, maximum: 30_000 },
+};
 
 const policies = {
   /** The IPs of a peer with a hostname. */
@@ -67,9 +71,9 @@ const policies = {
   /** The old and the new pod of a validator. The new Core is cut off until it is found, and a lost node never answers. */
   moves: { deadlineMs: 2_000, refresh: 10_000, retry: { initial: 1_000, maximum: 1_000 } },
   /** Which network a Core is on. One of ours answers in one round trip, and changes its network only with a restart. */
-  networks: { ...networks, refresh: { initial: 30_000, maximum: 600_000 }, slowAfterMs: 1_000 },
-  /** Whether a listed validator is in Core's quorum set. One answer is enough. */
-  roster: { ...networks, refresh: Infinity },
+  networks: { ...networks, slowAfterMs: 1_000 },
+  /** Whether a listed validator is in Core's quorum set. */
+  roster: networks,
 } as const satisfies Record<string, TopicPolicy>;
 
 /** Why a question is asked. */

@@ -113,5 +113,6 @@ export function ableToDial(world: World, pod: ValidatorPod, other: CoreModel): r
  * that has a free outbound slot, prefers the other, or may make room. Without public peers it always must.
  */
 export function isPromised(world: World, pod: ValidatorPod, other: CoreModel): boolean {
-  return ableToDial(world, pod, other).length > 0;
+  // The other side may have used up its budget, and then plans no connection with this one.
+  return ableToDial(world, pod, other).some((each) => each === pod || !leavesRoom(world, each));
 }

@@ -116,7 +116,12 @@ export class Roster {
     const unconnected = entries.filter(({ isConnected, topic }) => !isConnected && topic === "roster");
     probes.want(
       "roster",
-      unconnected.map((entry) => ({ ...entry.question, isEager: isEager(entry) })),
+      unconnected.map((entry) => ({
+        ...entry.question,
+        isEager: isEager(entry),
+        // One node id is enough. A Core of another network may be corrected in place.
+        isSettled: probes.get("roster", entry.question).id !== undefined,
+      })),
     );
     return { need, planned, standings, nodeIds };
   }

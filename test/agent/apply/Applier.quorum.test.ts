@@ -248,6 +248,20 @@ describe("an agent whose Core needs a validator that is not listed", () => {
 });
 
 describe("an agent whose Core's quorum is all listed", () => {
+  it("finds that out although a member first answered for another network", async () => {
+    const member = makeValidator(4, { namespace: "tenant" });
+    scene = new ApplierScene({ validators: 3, core: { passive: true, ...needing("v1", "v2", "v3", "v4") } });
+    scene.join(member, { passive: true, passphrase: "Another Net ; 2026" });
+    scene.core.start();
+    await scene
+      .publish([...scene.peers, member])
+      .run()
+      .clock.advance(20_000);
+    scene.join(member, { passive: true });
+    await scene.clock.advance(minute);
+    assert.deepEqual(ours(), ["v2", "v3", "v4"]);
+  });
+
   it("dials eight validators in its first second, and asks none of them again", async () => {
     scene = new ApplierScene({ validators: 9 });
     scene.core.start();
