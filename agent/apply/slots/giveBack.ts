@@ -78,7 +78,7 @@ export function decideGiveBack(use: SlotUse, input: SlotsInput): GiveBack {
   const waitMs = (yields.at(-1) ?? -Infinity) + paceMs - now;
   if (waitMs > 0) return { dueIn: waitMs };
   // Within its share, the agent dials the validator again, so tries after that would only make it flap.
-  const isSameTry = now < (yields[0] ?? Infinity) + restraintMs;
+  const isSameTry = now < (yields.find((at) => at >= history.slots.healthyAt) ?? Infinity) + restraintMs;
   const hasTries = yields.length < maxYields && (use.ours.length > use.share || isSameTry);
   const step = isAllowed && hasTries ? pickYield(blamed, input) : undefined;
   if (step) return { step, dueIn: paceMs };

@@ -78,7 +78,7 @@ export async function observeSlots(
   const { dropBackoff, droppedPeers, refusals } = slots;
   const { connections } = snapshot.core;
   slots.ableSince = Math.min(slots.ableSince, snapshot.at);
-  slots.hadQuorum ||= snapshot.peering.health.verdict === "healthy";
+  if (snapshot.peering.health.verdict === "healthy") slots.healthyAt = snapshot.at;
 
   const refused = snapshot.targets.filter(isRefused);
   refusals.observe(

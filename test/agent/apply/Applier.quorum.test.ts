@@ -178,6 +178,26 @@ describe("an agent whose Core needs a validator that is not listed", () => {
       assert.deepEqual([dropped().includes("v2"), outbound().includes("top")], [!isMember, !isMember]);
     });
 
+  it("frees a slot within its budget again if Core has had its quorum in between", async () => {
+    const core = { outboundSlots: 3, knownPeers: [outsideAt(1)], ...needing("v1", "top") };
+    scene = new ApplierScene({
+      validators: 2,
+      environment: { DROP_PEERS: "auto", MAX_DIALED_PEERS: "3" },
+      core,
+    });
+    scene.join(makeValidator(2), { passive: true, ...needing("v2") });
+    scene.core.start();
+    const idle = [2, 3].map((index) => startOutside(`idle-${index}`, index, needing("nobody")).address);
+    for (const address of [...idle, makeValidator(2).peerString]) scene.network.connect(scene.core, address);
+    const top = startOutside("top", 1, needing("top"));
+    await scene.publish().run().clock.advance(50_000);
+    assert.ok(outbound().includes("top"));
+    scene.network.disconnect(scene.core, top);
+    scene.network.connect(scene.core, makeValidator(2).peerString);
+    await scene.clock.advance(minute);
+    assert.ok(outbound().includes("top"), outbound().join());
+  });
+
   it("does not take another namespace's word that the quorum is all listed", async () => {
     const [liar = makeValidator(20), ...rest] = tenants(8);
     besideOthers([liar, ...rest]);

@@ -14,8 +14,8 @@ export class SlotHistory {
   readonly dropBackoff: DropBackoff;
   /** When this agent first found Core able to take peers. */
   ableSince = Infinity;
-  /** True once Core has been healthy. */
-  hadQuorum = false;
+  /** When it last found Core healthy. */
+  healthyAt = -Infinity;
   /** When the agent may ask for Core's count of refusals again after a failure. */
   nextSampleAt = -Infinity;
   /** The samples that show what each peer gives. The agent takes them only while it may have to make room. */
@@ -29,6 +29,10 @@ export class SlotHistory {
 
   constructor(onBackoff: (notice: BackoffNotice) => void) {
     this.dropBackoff = new DropBackoff(onBackoff);
+  }
+
+  get hadQuorum(): boolean {
+    return this.healthyAt > -Infinity;
   }
 }
 
