@@ -20,8 +20,8 @@ interface FullSlots {
   readonly isOwnNamespace: boolean;
   /** It is in another namespace, and another such validator has a slot or has just had a drop. */
   readonly isForeignSlotTaken: boolean;
-  /** Core does not hear its quorum. */
-  readonly lacksQuorum: boolean;
+  /** Core does not hear its quorum, or catches up. No ledger would then show that a drop did harm. */
+  readonly isOutOfSync: boolean;
   /** Undefined if it can't be read. */
   readonly quorumSet: ReadonlySet<string> | undefined;
   /** The number of outbound peers that Core had when it refused. */
@@ -48,9 +48,12 @@ export type DropDecision =
 /** Milliseconds for which a refusal counts as evidence. */
 export const evidenceLifetime = 15_000;
 
+/** A younger connection may not have seen a ledger yet. */
+const provingSeconds = 6;
+
 /**
- * The peer that gives least goes first. Of equals, the youngest goes, because Core dials preferred peers before others.
- * While Core searches for its quorum, the oldest goes, because the youngest is Core's latest try.
+ * The peer that gives least goes first. Of equals, the youngest that has seen a ledger goes, because Core dials preferred
+ * peers before others. While Core searches for its quorum, the oldest goes, because the youngest is Core's latest try.
  */
 function leastGivingFirst(
   contributions: ReadonlyMap<string, Contribution>,
@@ -61,6 +64,7 @@ function leastGivingFirst(
   return (a, b) =>
     rate(a, "uniqueRate") - rate(b, "uniqueRate") ||
     rate(a, "duplicateRate") - rate(b, "duplicateRate") ||
+    Number(a.ageSeconds < provingSeconds) - Number(b.ageSeconds < provingSeconds) ||
     (a.ageSeconds - b.ageSeconds) * (isSearching ? -1 : 1) ||
     (a.id < b.id ? -1 : 1);
 }
@@ -70,7 +74,7 @@ function findObjection(input: FullSlots, quorumSet: ReadonlySet<string>): NoDrop
   const isMember = quorumSet.has(input.id);
   if (!input.isOwnNamespace && !isMember) return "foreign";
   if (input.isForeignSlotTaken) return "foreign-slot";
-  return input.lacksQuorum && !isMember ? "searching" : undefined;
+  return input.isOutOfSync && !isMember ? "searching" : undefined;
 }
 
 function makeRoom(input: FullSlots): DropDecision {
@@ -85,7 +89,7 @@ function makeRoom(input: FullSlots): DropDecision {
   if (contributions === "unreadable") return { reason: "no-counts" };
   if (!contributions) return { reason: "waiting" };
   const spares = unprotected.filter(({ id }) => contributions.get(id)?.isNeeded === false);
-  const [victim] = spares.toSorted(leastGivingFirst(contributions, input.lacksQuorum));
+  const [victim] = spares.toSorted(leastGivingFirst(contributions, input.isOutOfSync));
   if (!victim) return { reason: "needed" };
   // A connection that is less than a second old may have brought nothing yet.
   const isOutdated = outbound.length < slots || input.sinceLast > evidenceLifetime || victim.ageSeconds < 1;

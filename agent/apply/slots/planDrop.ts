@@ -117,6 +117,8 @@ function decideRoom(
   const hasNewcomer = outbound.some(({ ageSeconds, isListed }) => !isListed && ageSeconds < tenantsTurn);
   const awaitsId = unidentified.some(({ peer }) => hasNewcomer || isOwn(peer));
   const isDialing = target.connection !== undefined || refusal.cause !== "slots-full";
+  // One ledger does not show yet whom a Core depends on that has just found its quorum.
+  const isProving = peering.health.reason === "proving" && !core.quorum?.members.has(target.answer?.id ?? "");
   return decideDrop({
     cause: "slots-full",
     setting: dropSettingOf(settings),
@@ -124,7 +126,7 @@ function decideRoom(
     id: target.answer?.id ?? "",
     isOwnNamespace: isOwn(target.peer),
     isForeignSlotTaken: isForeign(target.peer, input) && isForeignSlotTaken(input),
-    lacksQuorum: lacksQuorum(input),
+    isOutOfSync: lacksQuorum(input) || (core.info.ok && core.info.value.state !== "Synced!"),
     quorumSet: core.quorum?.members,
     slots: refusal.slots,
     outbound,
@@ -133,7 +135,8 @@ function decideRoom(
         ? measureContributions(core.connections, messages.first, messages.last)
         : messages,
     sinceLast: now - refusal.lastAt,
-    isUnsettled: isHeld || isDialing || dropBackoff.isWaiting || droppedPeers.isWaiting || awaitsId,
+    isUnsettled:
+      isHeld || isDialing || isProving || dropBackoff.isWaiting || droppedPeers.isWaiting || awaitsId,
   });
 }
 

@@ -381,6 +381,13 @@ describe("an agent that makes room beside the relay of Core's quorum", () => {
     );
   });
 
+  it("leaves the slots of a Core that catches up alone", async () => {
+    await fillSlots({ names: ["idle-1", "idle-2", "relay"] });
+    scene.core.script = { state: "Catching up" };
+    await scene.publish().clock.advance(5 * minute);
+    assert.deepEqual(dropped(), []);
+  });
+
   it("leaves the slots of a Core that is out of sync to its own search", async () => {
     const top = await fillSlots({ names: ["idle-1", "idle-2", "relay"] });
     top.stop();

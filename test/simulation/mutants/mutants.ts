@@ -339,8 +339,8 @@ export const mutants: readonly Mutant[] = [
     name: "the peer that gives most is dropped",
     seed: 12,
     file: "agent/apply/slots/decideDrop.ts",
-    find: "spares.toSorted(leastGivingFirst(contributions, input.lacksQuorum));",
-    replace: "unprotected.toSorted(leastGivingFirst(contributions, input.lacksQuorum)).toReversed();",
+    find: "spares.toSorted(leastGivingFirst(contributions, input.isOutOfSync));",
+    replace: "unprotected.toSorted(leastGivingFirst(contributions, input.isOutOfSync)).toReversed();",
   },
   {
     name: "a dropped peer is not offered again",
@@ -360,7 +360,7 @@ export const mutants: readonly Mutant[] = [
     name: "Core's search for its quorum is disturbed",
     seed: 37,
     file: "agent/apply/slots/decideDrop.ts",
-    find: 'input.lacksQuorum && !isMember ? "searching" : undefined',
+    find: 'input.isOutOfSync && !isMember ? "searching" : undefined',
     replace: "undefined",
   },
   {
