@@ -84,7 +84,9 @@ describe("the command line beside real agents", () => {
   it("shows the whole fleet on one screen, and succeeds once all is well", async () => {
     const { output } = await eventually("all is well", 2 * longPatience, async () => {
       const seen = await status();
-      return seen.code === 0 && /(healthy +2 of 2.*\n.*){2}healthy +2 of 2/.test(seen.output) ? seen : undefined;
+      return seen.code === 0 && /(healthy +2 of 2.*\n.*){2}healthy +2 of 2/.test(seen.output)
+        ? seen
+        : undefined;
     });
     for (const pod of ["alpha-0", "beta-0", "gamma-0"])
       assert.match(output, new RegExp(`^stellar/${pod}( \\(leads\\))? +testnet +healthy +2 of 2`, "m"));
