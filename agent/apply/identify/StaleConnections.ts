@@ -47,6 +47,8 @@ interface Origin {
   /** When the connection was first seen, and when the validator was first seen to have left, in monotonic milliseconds. */
   readonly seenAt: number;
   leftAt?: number | undefined;
+  /** The connection's age when it was last seen. */
+  ageSeconds?: number | undefined;
   /**
    * The connection has the pod's address, or the pod answered with its node id after it was made. Until then it may
    * lead to a newer pod, which Core can reach before the API shows it.
@@ -147,6 +149,7 @@ export class StaleConnections {
       const connection = connections.find((each) => each.id === id && isOrigin(origin, each, now));
       origin.isConfirmed ||=
         probes.get("confirmations", questionOf(id, origin, origin.podAddress, listing)).id === id;
+      origin.ageSeconds = connection?.ageSeconds;
       if (!connection) this.#origins.delete(id);
       else if (!hasLeft(origin, listing)) origin.leftAt = undefined;
       else if (origin.isConfirmed) {
@@ -190,7 +193,14 @@ export class StaleConnections {
       const isSamePod = known?.podAddress === podAddress;
       const isConfirmed = address === podAddress || (isSamePod && known.isConfirmed);
       const seenAt = known?.seenAt ?? clock.monotonic();
-      this.#origins.set(id, { peer, podAddress, address, seenAt, isConfirmed });
+      this.#origins.set(id, {
+        peer,
+        podAddress,
+        address,
+        seenAt,
+        isConfirmed,
+        ageSeconds: connection.ageSeconds,
+      });
       // The next reconcile asks the pod.
       if (!isConfirmed && !known) onChange();
     }
@@ -246,8 +256,8 @@ export class StaleConnections {
 }
 
 /** False if the connection has replaced the origin's, which had the same node id. */
-function isOrigin({ address, seenAt }: Origin, connection: CorePeer, now: number): boolean {
-  const leastAge = (slowestRate * (now - seenAt)) / 1_000 - ageTolerance;
+function isOrigin({ address, ageSeconds = 0, seenAt }: Origin, connection: CorePeer, now: number): boolean {
+  const leastAge = Math.max(ageSeconds, (slowestRate * (now - seenAt)) / 1_000 - ageTolerance);
   return connection.address === address && (connection.ageSeconds ?? Infinity) >= leastAge;
 }
 

@@ -1,6 +1,7 @@
 import type { NoRoom } from "../../../lib/contract/status/AgentStatus.ts";
 import type { CorePeer } from "../../core/CoreApi.ts";
 import { needsRoom } from "../identify/quorumNeed.ts";
+import type { CoreObservation } from "../observe/observeCore.ts";
 import { lacksQuorum, stallsInMs } from "./lacksQuorum.ts";
 import { dropSettingOf, type SlotsInput, type SlotStep } from "./SlotsInput.ts";
 import type { SlotUse } from "./slotUse.ts";
@@ -30,6 +31,12 @@ export const restraintMs = 30_000;
 /** Between two reconciles while Core may need a slot at any moment. Its own tick is 3 s. */
 const paceMs = 1_000;
 
+/** True if Core is connected to its whole quorum set, so that no further dial can help it. */
+function hasAllMembers({ connections, quorum }: CoreObservation): boolean {
+  const ids = new Set([quorum?.nodeId, ...connections.map(({ id }) => id)]);
+  return quorum !== undefined && [...quorum.members].every((id) => ids.has(id));
+}
+
 /**
  * The connections to blame if Core dials nobody, and would without them. Within their share, they count only once Core
  * has had its chance, and those with members of its quorum set only while no peer has called: Core needs these too, and
@@ -37,7 +44,7 @@ const paceMs = 1_000;
  */
 function findBlamed(use: SlotUse, hadItsChance: boolean, { snapshot }: SlotsInput): readonly CorePeer[] {
   const { hasInbound, limit, ours, outbound, share } = use;
-  if (outbound < limit || outbound - ours.length >= limit) return [];
+  if (outbound < limit || outbound - ours.length >= limit || hasAllMembers(snapshot.core)) return [];
   if (ours.length > share) return ours;
   if (!hadItsChance) return [];
   return hasInbound ? ours.filter(({ id }) => snapshot.core.quorum?.members.has(id) === false) : ours;

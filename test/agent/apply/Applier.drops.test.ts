@@ -486,6 +486,26 @@ describe("an agent whose Core reaches a new pod before the API shows it", () => 
     scene.applier.notify();
   }
 
+  it("keeps a new connection through a Service that replaces one of two seconds", async () => {
+    scene = new ApplierScene({ validators: 2, environment: { DROP_PEERS: "dead" } });
+    let pod = first;
+    scene.network.route(service, () => pod.peerString);
+    const former = scene.join(first, { passive: true });
+    scene.core.start();
+    scene.network.connect(scene.core, service);
+    await scene.clock.advance(100);
+    await show(first).run().clock.advance(2_000);
+    await show(first).clock.advance(200);
+    assert.equal(peer("v2")?.state, "connected");
+    former.stop();
+    pod = second;
+    scene.join(second, { key: "v2", passive: true });
+    scene.network.connect(scene.core, service);
+    await scene.clock.advance(50);
+    await show(second).clock.advance(10_000);
+    assert.deepEqual([dropped(), peer("v2")?.state], [[], "connected"]);
+  });
+
   const ways = [
     ["at the pod's address", second.peerString, show, [second]],
     ["through a Service that no list has", service, show, [second]],

@@ -242,6 +242,16 @@ describe("an agent whose Core needs a validator that is not listed", () => {
       assert.deepEqual(dropped(), []);
     });
 
+  it("gives no slot back while Core is connected to its whole quorum set", async () => {
+    const core = { knownPeers: [outsideAt(1)], ...needing("v1", "top") };
+    scene = new ApplierScene({ validators: 3, environment: { DROP_PEERS: "auto" }, core });
+    for (const peer of scene.peers.slice(1)) scene.join(peer, { passive: true, ...needing(peer.name) });
+    startOutside("top", 1, needing("top", "nobody"));
+    scene.publish().run().core.start();
+    await scene.clock.advance(minute);
+    assert.deepEqual([dropped(), outbound(), scene.status().noRoom], [[], ["top", "v2", "v3"], undefined]);
+  });
+
   it("reports that Core has no room if it may not drop", async () => {
     await loseQuorum("dead");
     await scene.clock.advance(30_000);
