@@ -24,7 +24,7 @@ interface DroppedPeer {
   dials: number;
   /** Core has taken it back into full slots, so it prefers it. */
   isPreferred: boolean;
-  /** Core has connected to it again, asked or not. */
+  /** Core has soon connected to it again, asked or not. */
   hasReturned: boolean;
 }
 
@@ -94,7 +94,7 @@ export class DroppedPeerRules {
 
   /** Called when the agent has read Core's peers. */
   looked(agent: SimulatedAgent): void {
-    for (const drop of this.#dropped.get(agent) ?? [])
+    for (const drop of this.#recent(agent))
       drop.hasReturned ||=
         agent.look?.connections.some(({ other }) => other === drop.connection.other) === true;
   }
@@ -111,9 +111,11 @@ export class DroppedPeerRules {
     );
   }
 
-  /** True if the agent has a reason to spare this peer, or to drop none for a while. */
-  hasDropped(agent: SimulatedAgent, core: CoreModel): boolean {
-    return this.#of(agent, core).length > 0;
+  /** The dropped peers that were soon back. Their agent can't tell that from a preference, even if a slot was free. */
+  returned(agent: SimulatedAgent, core: CoreModel): readonly CoreModel[] {
+    return this.#of(agent, core).flatMap(({ connection, hasReturned }) =>
+      hasReturned ? connection.other : [],
+    );
   }
 
   #of(agent: SimulatedAgent, { tracking }: CoreModel): readonly DroppedPeer[] {

@@ -62,12 +62,15 @@ function mayMakeRoom(world: World, pod: ValidatorPod, other: CoreModel): boolean
   const others = taken(core, "outbound").filter(
     (each) => !dropRules.isValidator(each.other) && !peering.isStatic(each.other),
   );
-  const droppable = others.filter((each) => !isInQuorumSet(core, each.other) && !mayBeSpared(core, each));
+  const returned = agent ? world.droppedPeerRules.returned(agent, core) : [];
+  const droppable = others.filter(
+    (each) => !isInQuorumSet(core, each.other) && !mayBeSpared(core, each) && !returned.includes(each.other),
+  );
   // A preferred public peer comes back and evicts the validator.
   const prefersPublic = peering.publicPeers.cores.some((each) => core.prefers(each));
   const backsOff =
     agent !== undefined &&
-    (dropRules.triedInVain(agent) || agent.status().apply.undoneDrop !== undefined) &&
+    (dropRules.triedInVain(agent) || returned.length > 0 || agent.status().apply.undoneDrop !== undefined) &&
     agent.status().apply.peers.some(({ refusal }) => refusal?.noDrop === "backoff");
   return others.length > reservedSlots(core) && droppable.length > 0 && !prefersPublic && !backsOff;
 }

@@ -323,7 +323,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: "no slot is ever given back",
-    seed: 5,
+    seed: 364,
     file: "agent/apply/slots/giveBack.ts",
     find: "isAllowed && hasTries ? pickYield(blamed, input) : undefined",
     replace: "undefined",
