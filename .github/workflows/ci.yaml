@@ -52,7 +52,7 @@ jobs:
       - uses: actions/cache@5a3ec84eff668545956fd18022155c47e93e2684 # v4.2.3
         with:
           path: ~/.cache/stellar-peer-discovery
-          key: control-plane-${{ runner.os }}-${{ hashFiles('test/control-plane/modules/**', 'test/control-plane/*.ts') }}
+          key: control-plane-${{ runner.os }}-${{ hashFiles('testkit/api/control-plane/modules/**', 'testkit/api/control-plane/*.ts') }}
       - run: npm ci
       - run: sudo env "PATH=$PATH" .ci/tools
       - run: npm run test:integration

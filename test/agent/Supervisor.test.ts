@@ -3,8 +3,8 @@ import { describe, it } from "node:test";
 import { Supervisor } from "../../agent/Supervisor.ts";
 import { ConfigurationError } from "../../lib/runtime/ConfigurationError.ts";
 import { Heartbeat } from "../../lib/runtime/Heartbeat.ts";
-import { RecordedLog } from "../lab/RecordedLog.ts";
-import { VirtualClock } from "../lab/VirtualClock.ts";
+import { RecordedLog } from "../../testkit/programs/RecordedLog.ts";
+import { VirtualClock } from "../../testkit/time/VirtualClock.ts";
 
 /** Starts a supervisor whose agents fail after these milliseconds, one after the other. The last one never does. */
 function start(lifetimes: readonly (number | Error)[], keepsRunning = true) {

@@ -5,16 +5,16 @@ import { join } from "node:path";
 import { after, before, describe, it } from "node:test";
 import { fileURLToPath } from "node:url";
 import type { KubeObject } from "../../lib/kube/KubeObject.ts";
-import { callServer } from "../control-plane/callServer.ts";
-import { useControlPlane } from "../control-plane/useControlPlane.ts";
-import { freePort } from "../lab/stage/freePort.ts";
-import { kubeconfigText } from "../lab/stage/kubeconfigText.ts";
-import { ManagedProcess } from "../lab/stage/ManagedProcess.ts";
-import { MemoryGroup, peakMemory } from "../lab/stage/MemoryGroup.ts";
-import { readLimits } from "../lab/stage/readLimits.ts";
-import { eventually, longPatience } from "../lab/eventually.ts";
-import { neverAborted } from "../lab/neverAborted.ts";
-import { AgentsOnServer } from "../lab/fleet/AgentsOnServer.ts";
+import { callServer } from "../../testkit/api/control-plane/callServer.ts";
+import { useControlPlane } from "../../testkit/api/control-plane/useControlPlane.ts";
+import { freePort } from "../../testkit/network/freePort.ts";
+import { kubeconfigText } from "../../testkit/api/kubeconfigText.ts";
+import { ManagedProcess } from "../../testkit/process/ManagedProcess.ts";
+import { MemoryGroup, peakMemory } from "../../testkit/process/MemoryGroup.ts";
+import { readLimits } from "../../testkit/programs/readLimits.ts";
+import { eventually, longPatience } from "../../testkit/time/eventually.ts";
+import { neverAborted } from "../../testkit/api/neverAborted.ts";
+import { AgentsOnServer } from "../../testkit/programs/AgentsOnServer.ts";
 
 const control = await useControlPlane(import.meta.url, { alone: true });
 

@@ -2,16 +2,16 @@ import assert from "node:assert/strict";
 import { after, before, describe, it } from "node:test";
 import { setTimeout as pass } from "node:timers/promises";
 import { systemClock as clock } from "../../lib/runtime/Clock.ts";
-import { useControlPlane } from "../control-plane/useControlPlane.ts";
-import { eventually, longPatience } from "../lab/eventually.ts";
-import { MeasuredLink } from "../lab/scenes/MeasuredLink.ts";
-import { AgentsOnServer } from "../lab/fleet/AgentsOnServer.ts";
-import { AuditLog } from "../lab/fleet/AuditLog.ts";
-import type { AuditedRequest } from "../lab/fleet/AuditLog.ts";
-import { EventCountingApi } from "../lab/fleet/EventCountingApi.ts";
-import { RunningAgent } from "../lab/fleet/RunningAgent.ts";
-import { readServerMetrics } from "../lab/fleet/ServerMetrics.ts";
-import type { ServerCount } from "../lab/fleet/ServerMetrics.ts";
+import { useControlPlane } from "../../testkit/api/control-plane/useControlPlane.ts";
+import { eventually, longPatience } from "../../testkit/time/eventually.ts";
+import { MeasuredLink } from "../../testkit/programs/MeasuredLink.ts";
+import { AgentsOnServer } from "../../testkit/programs/AgentsOnServer.ts";
+import { AuditLog } from "../../testkit/api/control-plane/AuditLog.ts";
+import type { AuditedRequest } from "../../testkit/api/control-plane/AuditLog.ts";
+import { EventCountingApi } from "../../testkit/api/EventCountingApi.ts";
+import { RunningAgent } from "../../testkit/programs/RunningAgent.ts";
+import { readServerMetrics } from "../../testkit/api/control-plane/ServerMetrics.ts";
+import type { ServerCount } from "../../testkit/api/control-plane/ServerMetrics.ts";
 
 // Use a dedicated server, because requests from other tests would count too.
 const control = await useControlPlane(import.meta.url, { auditPolicy: AuditLog.policy });

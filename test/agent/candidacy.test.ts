@@ -4,7 +4,7 @@ import { createHash } from "node:crypto";
 import { describe, it } from "node:test";
 import { isPreferredCandidate } from "../../agent/candidacy.ts";
 import type { Peer } from "../../lib/contract/Peer.ts";
-import { makePeer } from "../lab/fixtures/makePeer.ts";
+import { makePeer } from "../../testkit/fixtures/makePeer.ts";
 
 const namespace = "validators";
 

@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import { after, before, describe, it } from "node:test";
 import type { ConfigMap } from "../../lib/kube/KubeObject.ts";
-import { useControlPlane } from "../control-plane/useControlPlane.ts";
-import { FaultyProxy } from "../lab/servers/FaultyProxy.ts";
-import type { Fault, ProxiedRequest } from "../lab/servers/FaultyProxy.ts";
-import { eventually, longPatience, patience } from "../lab/eventually.ts";
-import { patientCall } from "../lab/neverAborted.ts";
-import { AgentsOnServer } from "../lab/fleet/AgentsOnServer.ts";
-import type { RunningAgent } from "../lab/fleet/RunningAgent.ts";
+import { useControlPlane } from "../../testkit/api/control-plane/useControlPlane.ts";
+import { FaultyProxy } from "../../testkit/network/FaultyProxy.ts";
+import type { Fault, ProxiedRequest } from "../../testkit/network/FaultyProxy.ts";
+import { eventually, longPatience, patience } from "../../testkit/time/eventually.ts";
+import { patientCall } from "../../testkit/api/neverAborted.ts";
+import { AgentsOnServer } from "../../testkit/programs/AgentsOnServer.ts";
+import type { RunningAgent } from "../../testkit/programs/RunningAgent.ts";
 
 const control = await useControlPlane(import.meta.url, { alone: true });
 /** Few enough that the agent is a candidate. */

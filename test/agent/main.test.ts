@@ -11,14 +11,14 @@ import { ApiError } from "../../lib/kube/ApiError.ts";
 import { statusError } from "../../lib/kube/http/statusError.ts";
 import { observeAgents } from "../../cli/status/observeAgents.ts";
 import { assessStatus } from "../../cli/status/assessStatus.ts";
-import { makePod } from "../lab/fixtures/makePod.ts";
-import { statusObservation } from "../lab/fixtures/statusObservation.ts";
-import { freePort } from "../lab/stage/freePort.ts";
+import { makePod } from "../../testkit/fixtures/makePod.ts";
+import { statusObservation } from "../../testkit/fixtures/statusObservation.ts";
+import { freePort } from "../../testkit/network/freePort.ts";
 import { systemClock } from "../../lib/runtime/Clock.ts";
-import { MemoryApi } from "../lab/memory-api/MemoryApi.ts";
-import { MemoryApiServer } from "../lab/memory-api/MemoryApiServer.ts";
-import { ManagedProcess } from "../lab/stage/ManagedProcess.ts";
-import { eventually, longPatience } from "../lab/eventually.ts";
+import { MemoryApi } from "../../testkit/api/memory/MemoryApi.ts";
+import { MemoryApiServer } from "../../testkit/api/memory/MemoryApiServer.ts";
+import { ManagedProcess } from "../../testkit/process/ManagedProcess.ts";
+import { eventually, longPatience } from "../../testkit/time/eventually.ts";
 
 const program = fileURLToPath(new URL("../../agent/main.ts", import.meta.url));
 

@@ -7,14 +7,14 @@ import { readStoredDocument, type StoredDocument } from "../../agent/publish/rea
 import type { Peer } from "../../lib/contract/Peer.ts";
 import { renderPeers } from "../../lib/contract/renderPeers.ts";
 import { ApiError } from "../../lib/kube/ApiError.ts";
-import { TroubledApi } from "../lab/TroubledApi.ts";
-import { VirtualClock } from "../lab/VirtualClock.ts";
-import { ApplierScene } from "../lab/scenes/ApplierScene.ts";
-import { objects } from "../lab/fixtures/objects.ts";
-import { viewOf } from "../lab/fixtures/viewOf.ts";
+import { TroubledApi } from "../../testkit/api/TroubledApi.ts";
+import { VirtualClock } from "../../testkit/time/VirtualClock.ts";
+import { ApplierScene } from "../../testkit/programs/ApplierScene.ts";
+import { objects } from "../../testkit/fixtures/objects.ts";
+import { viewOf } from "../../testkit/fixtures/viewOf.ts";
 import { RunningDiscovery } from "./discover/RunningDiscovery.ts";
-import { makePeer } from "../lab/fixtures/makePeer.ts";
-import { makeStored } from "../lab/fixtures/makeStored.ts";
+import { makePeer } from "../../testkit/fixtures/makePeer.ts";
+import { makeStored } from "../../testkit/fixtures/makeStored.ts";
 
 const { namespace, node, slice, endpoint } = objects;
 

@@ -6,18 +6,18 @@ import { Publisher } from "../../agent/publish/Publisher.ts";
 import { ApiError } from "../../lib/kube/ApiError.ts";
 import type { Lease } from "../../lib/kube/election/Lease.ts";
 import { planProvision } from "../../webhook/provision/plan/planProvision.ts";
-import { FakeCore } from "../lab/fake-core/FakeCore.ts";
-import { FakeNetwork } from "../lab/fake-core/FakeNetwork.ts";
-import { peersObjects } from "../lab/peersObjects.ts";
-import { TroubledApi } from "../lab/TroubledApi.ts";
-import { Candidate } from "../lab/scenes/Candidate.ts";
-import { RecordedLog } from "../lab/RecordedLog.ts";
-import { VirtualClock } from "../lab/VirtualClock.ts";
-import { ApplierScene } from "../lab/scenes/ApplierScene.ts";
-import { makePeer } from "../lab/fixtures/makePeer.ts";
-import { makeStored } from "../lab/fixtures/makeStored.ts";
-import { emptyCluster, provisionSettings } from "../lab/fixtures/emptyCluster.ts";
-import { unasked } from "../lab/fixtures/unasked.ts";
+import { FakeCore } from "../../testkit/core/fake/FakeCore.ts";
+import { FakeNetwork } from "../../testkit/core/fake/FakeNetwork.ts";
+import { peersObjects } from "../../testkit/api/peersObjects.ts";
+import { TroubledApi } from "../../testkit/api/TroubledApi.ts";
+import { Candidate } from "../../testkit/programs/Candidate.ts";
+import { RecordedLog } from "../../testkit/programs/RecordedLog.ts";
+import { VirtualClock } from "../../testkit/time/VirtualClock.ts";
+import { ApplierScene } from "../../testkit/programs/ApplierScene.ts";
+import { makePeer } from "../../testkit/fixtures/makePeer.ts";
+import { makeStored } from "../../testkit/fixtures/makeStored.ts";
+import { emptyCluster, provisionSettings } from "../../testkit/fixtures/emptyCluster.ts";
+import { unasked } from "../../testkit/fixtures/unasked.ts";
 
 const lease: Lease = {
   apiVersion: "coordination.k8s.io/v1",

@@ -3,21 +3,21 @@ import { describe, it, type TestContext } from "node:test";
 import { Agent } from "../../agent/Agent.ts";
 import { parseAgentSettings } from "../../agent/agentSettings.ts";
 import { AgentMetrics } from "../../agent/status/AgentMetrics.ts";
-import { CoreModel } from "../lab/fake-core/CoreModel.ts";
-import { FakeNetwork } from "../lab/fake-core/FakeNetwork.ts";
-import { ModelCoreApi } from "../lab/fake-core/ModelCoreApi.ts";
-import { ModelProbe } from "../lab/fake-core/ModelProbe.ts";
-import { MemoryApi } from "../lab/memory-api/MemoryApi.ts";
-import { openPeersObjects } from "../lab/memory-api/openNamespace.ts";
-import { peersObjects } from "../lab/peersObjects.ts";
-import { RecordedLog } from "../lab/RecordedLog.ts";
-import { TroubledApi } from "../lab/TroubledApi.ts";
-import { VirtualClock } from "../lab/VirtualClock.ts";
-import { makeValidator } from "../lab/fixtures/makeValidator.ts";
+import { CoreModel } from "../../testkit/core/fake/CoreModel.ts";
+import { FakeNetwork } from "../../testkit/core/fake/FakeNetwork.ts";
+import { ModelCoreApi } from "../../testkit/core/fake/ModelCoreApi.ts";
+import { ModelProbe } from "../../testkit/core/fake/ModelProbe.ts";
+import { MemoryApi } from "../../testkit/api/memory/MemoryApi.ts";
+import { openPeersObjects } from "../../testkit/api/memory/openNamespace.ts";
+import { peersObjects } from "../../testkit/api/peersObjects.ts";
+import { RecordedLog } from "../../testkit/programs/RecordedLog.ts";
+import { TroubledApi } from "../../testkit/api/TroubledApi.ts";
+import { VirtualClock } from "../../testkit/time/VirtualClock.ts";
+import { makeValidator } from "../../testkit/fixtures/makeValidator.ts";
 import { SelectionScene } from "./apply/SelectionScene.ts";
 import { readSetup } from "./discover/readSetup.ts";
-import { slicesOfService } from "../lab/slicesOfService.ts";
-import { objects } from "../lab/fixtures/objects.ts";
+import { slicesOfService } from "../../testkit/cluster/slicesOfService.ts";
+import { objects } from "../../testkit/fixtures/objects.ts";
 
 /** Runs the agent of live/v-0 beside a restored copy of its namespace. Returns whom it dials and how many it lists. */
 async function runBesideCopy(t: TestContext, namespaces: string): Promise<readonly unknown[]> {

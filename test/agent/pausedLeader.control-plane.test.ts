@@ -7,14 +7,14 @@ import { fileURLToPath } from "node:url";
 import { annotations } from "../../lib/contract/names.ts";
 import { compareRevisions, parseRevision } from "../../lib/contract/revision.ts";
 import type { ConfigMap } from "../../lib/kube/KubeObject.ts";
-import { useControlPlane } from "../control-plane/useControlPlane.ts";
-import { freePort } from "../lab/stage/freePort.ts";
-import { kubeconfigText } from "../lab/stage/kubeconfigText.ts";
-import { ManagedProcess } from "../lab/stage/ManagedProcess.ts";
-import { eventually, longPatience, patience } from "../lab/eventually.ts";
-import { patientCall } from "../lab/neverAborted.ts";
-import { AgentsOnServer } from "../lab/fleet/AgentsOnServer.ts";
-import { FaultyProxy } from "../lab/servers/FaultyProxy.ts";
+import { useControlPlane } from "../../testkit/api/control-plane/useControlPlane.ts";
+import { freePort } from "../../testkit/network/freePort.ts";
+import { kubeconfigText } from "../../testkit/api/kubeconfigText.ts";
+import { ManagedProcess } from "../../testkit/process/ManagedProcess.ts";
+import { eventually, longPatience, patience } from "../../testkit/time/eventually.ts";
+import { patientCall } from "../../testkit/api/neverAborted.ts";
+import { AgentsOnServer } from "../../testkit/programs/AgentsOnServer.ts";
+import { FaultyProxy } from "../../testkit/network/FaultyProxy.ts";
 
 const control = await useControlPlane(import.meta.url, { alone: true });
 

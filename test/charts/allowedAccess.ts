@@ -1,5 +1,5 @@
-import { callServer } from "../control-plane/callServer.ts";
-import type { ControlPlane } from "../control-plane/useControlPlane.ts";
+import { callServer } from "../../testkit/api/control-plane/callServer.ts";
+import type { ControlPlane } from "../../testkit/api/control-plane/useControlPlane.ts";
 
 /** A request's attributes, as the authorizer sees them. */
 export interface Access {

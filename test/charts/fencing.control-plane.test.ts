@@ -6,9 +6,9 @@ import { HttpKubeApi } from "../../lib/kube/http/HttpKubeApi.ts";
 import type { KubeApi } from "../../lib/kube/KubeApi.ts";
 import type { KubeObject } from "../../lib/kube/KubeObject.ts";
 import { systemClock } from "../../lib/runtime/Clock.ts";
-import { eventuallySays, outcome } from "../lab/outcome.ts";
-import { useControlPlane } from "../control-plane/useControlPlane.ts";
-import { InstalledChart } from "../lab/scenes/InstalledChart.ts";
+import { eventuallySays, outcome } from "../../testkit/api/outcome.ts";
+import { useControlPlane } from "../../testkit/api/control-plane/useControlPlane.ts";
+import { InstalledChart } from "../../testkit/cluster/InstalledChart.ts";
 
 // Needs its own server: the result of a reinstallation depends on the server's other policies.
 const control = await useControlPlane(import.meta.url, { alone: "fresh" });

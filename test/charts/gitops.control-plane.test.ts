@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { after, before, describe, it } from "node:test";
 import { fileURLToPath } from "node:url";
-import { useControlPlane } from "../control-plane/useControlPlane.ts";
+import { useControlPlane } from "../../testkit/api/control-plane/useControlPlane.ts";
 import { renderChart } from "./renderChart.ts";
 
 const control = await useControlPlane(import.meta.url);

@@ -5,7 +5,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { after, describe, it } from "node:test";
 import { fileURLToPath } from "node:url";
-import { useControlPlane } from "../control-plane/useControlPlane.ts";
+import { useControlPlane } from "../../testkit/api/control-plane/useControlPlane.ts";
 import { renderChart } from "./renderChart.ts";
 
 const control = await useControlPlane(import.meta.url);

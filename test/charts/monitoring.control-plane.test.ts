@@ -5,7 +5,7 @@ import { AgentMetrics } from "../../agent/status/AgentMetrics.ts";
 import type { KubeObject } from "../../lib/kube/KubeObject.ts";
 import { WebhookMetrics } from "../../webhook/admission/WebhookMetrics.ts";
 import { ProvisionPrometheus } from "../../webhook/provision/ProvisionPrometheus.ts";
-import { useControlPlane } from "../control-plane/useControlPlane.ts";
+import { useControlPlane } from "../../testkit/api/control-plane/useControlPlane.ts";
 import { renderChart } from "./renderChart.ts";
 
 const control = await useControlPlane(import.meta.url);

@@ -3,8 +3,8 @@ import { after, before, describe, it } from "node:test";
 import { fileURLToPath } from "node:url";
 import type { KubeObject } from "../../lib/kube/KubeObject.ts";
 import type { LabelSelector } from "../../lib/kube/matchesSelector.ts";
-import { eventually, patience } from "../lab/eventually.ts";
-import { useControlPlane } from "../control-plane/useControlPlane.ts";
+import { eventually, patience } from "../../testkit/time/eventually.ts";
+import { useControlPlane } from "../../testkit/api/control-plane/useControlPlane.ts";
 import { renderChart, type Rendering } from "./renderChart.ts";
 
 const control = await useControlPlane(import.meta.url);

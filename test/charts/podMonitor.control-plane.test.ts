@@ -4,7 +4,7 @@ import { AgentMetrics } from "../../agent/status/AgentMetrics.ts";
 import { omissionReasons, withholdReasons } from "../../lib/contract/status/statusCodes.ts";
 import { WebhookMetrics } from "../../webhook/admission/WebhookMetrics.ts";
 import { ProvisionPrometheus } from "../../webhook/provision/ProvisionPrometheus.ts";
-import { useControlPlane } from "../control-plane/useControlPlane.ts";
+import { useControlPlane } from "../../testkit/api/control-plane/useControlPlane.ts";
 import { earlierAgent } from "./prometheus/earlierAgent.ts";
 import { promtool, relabelTargets } from "./prometheus/promtool.ts";
 import { type Labels, type Monitoring, readMonitoring } from "./prometheus/readMonitoring.ts";

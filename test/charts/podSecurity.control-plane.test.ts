@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import type { KubeObject } from "../../lib/kube/KubeObject.ts";
-import { useControlPlane } from "../control-plane/useControlPlane.ts";
+import { useControlPlane } from "../../testkit/api/control-plane/useControlPlane.ts";
 import { renderChart } from "./renderChart.ts";
 import { valueSets } from "./valueSets.ts";
 

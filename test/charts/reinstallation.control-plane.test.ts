@@ -6,10 +6,10 @@ import { after, before, describe, it } from "node:test";
 import { fileURLToPath } from "node:url";
 import { labels } from "../../lib/contract/names.ts";
 import type { KubeObject } from "../../lib/kube/KubeObject.ts";
-import { useControlPlane } from "../control-plane/useControlPlane.ts";
-import { RealPlane } from "../lab/stage/planes.ts";
-import { WebhookReplica } from "../lab/stage/WebhookReplica.ts";
-import { eventually, patience } from "../lab/eventually.ts";
+import { useControlPlane } from "../../testkit/api/control-plane/useControlPlane.ts";
+import { RealPlane } from "../../testkit/cluster/planes.ts";
+import { WebhookReplica } from "../../testkit/programs/WebhookReplica.ts";
+import { eventually, patience } from "../../testkit/time/eventually.ts";
 
 const control = await useControlPlane(import.meta.url);
 const folder = (path: string): string => fileURLToPath(new URL(path, import.meta.url));

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseAllDocuments } from "yaml";
 import type { KubeObject } from "../../lib/kube/KubeObject.ts";
-import type { ControlPlane } from "../control-plane/useControlPlane.ts";
+import type { ControlPlane } from "../../testkit/api/control-plane/useControlPlane.ts";
 
 const chart = fileURLToPath(new URL("../../charts/stellar-peer-discovery", import.meta.url));
 

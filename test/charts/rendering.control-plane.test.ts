@@ -5,9 +5,9 @@ import { fileURLToPath } from "node:url";
 import type { KubeObject } from "../../lib/kube/KubeObject.ts";
 import { settingsByVariable } from "../../lib/contract/settings/readSettings.ts";
 import { parseWebhookSettings, webhookVariables } from "../../webhook/webhookSettings.ts";
-import { readValues, type ChartValue } from "../../tools/scripts/generate/generateValuesTable.ts";
+import { readValues, type ChartValue } from "../../tools/generate/generateValuesTable.ts";
 import manifest from "../../package.json" with { type: "json" };
-import { useControlPlane } from "../control-plane/useControlPlane.ts";
+import { useControlPlane } from "../../testkit/api/control-plane/useControlPlane.ts";
 import { readSchemaComplaints, renderChart } from "./renderChart.ts";
 import { valueSets } from "./valueSets.ts";
 

@@ -4,10 +4,10 @@ import { after, before, describe, it } from "node:test";
 import { runCommandLine } from "../../cli/runCommandLine.ts";
 import { HttpKubeApi } from "../../lib/kube/http/HttpKubeApi.ts";
 import { systemClock } from "../../lib/runtime/Clock.ts";
-import { RecordedTerminal } from "../lab/RecordedTerminal.ts";
-import { useControlPlane } from "../control-plane/useControlPlane.ts";
+import { RecordedTerminal } from "../../testkit/programs/RecordedTerminal.ts";
+import { useControlPlane } from "../../testkit/api/control-plane/useControlPlane.ts";
 import { allowedAccess, type Access } from "./allowedAccess.ts";
-import { InstalledChart } from "../lab/scenes/InstalledChart.ts";
+import { InstalledChart } from "../../testkit/cluster/InstalledChart.ts";
 
 const control = await useControlPlane(import.meta.url);
 

@@ -6,7 +6,7 @@ import { after, before, describe, it } from "node:test";
 import { fileURLToPath } from "node:url";
 import { parseAllDocuments } from "yaml";
 import type { KubeObject } from "../../lib/kube/KubeObject.ts";
-import { useControlPlane } from "../control-plane/useControlPlane.ts";
+import { useControlPlane } from "../../testkit/api/control-plane/useControlPlane.ts";
 import { renderChart } from "./renderChart.ts";
 
 const control = await useControlPlane(import.meta.url);

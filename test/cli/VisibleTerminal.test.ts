@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { paint } from "../../cli/colors.ts";
 import { runCommandLine } from "../../cli/runCommandLine.ts";
 import { VisibleTerminal } from "../../cli/VisibleTerminal.ts";
-import { RecordedTerminal } from "../lab/RecordedTerminal.ts";
+import { RecordedTerminal } from "../../testkit/programs/RecordedTerminal.ts";
 
 test("a finding's severity has a mark and a color, and the text of others has none", () => {
   assert.equal(paint("problem list-missing: a"), "\u001b[31m✗ problem\u001b[0m list-missing: a");

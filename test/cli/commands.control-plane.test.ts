@@ -10,10 +10,10 @@ import { runCommandLine } from "../../cli/runCommandLine.ts";
 import type { Status } from "../../cli/status/Status.ts";
 import { labels } from "../../lib/contract/names.ts";
 import { exitCodes } from "../../lib/runtime/exitCodes.ts";
-import { useControlPlane } from "../control-plane/useControlPlane.ts";
-import { kubeconfigText } from "../lab/stage/kubeconfigText.ts";
-import { eventually, patience } from "../lab/eventually.ts";
-import { RecordedTerminal } from "../lab/RecordedTerminal.ts";
+import { useControlPlane } from "../../testkit/api/control-plane/useControlPlane.ts";
+import { kubeconfigText } from "../../testkit/api/kubeconfigText.ts";
+import { eventually, patience } from "../../testkit/time/eventually.ts";
+import { RecordedTerminal } from "../../testkit/programs/RecordedTerminal.ts";
 
 const control = await useControlPlane(import.meta.url, { alone: true });
 

@@ -9,8 +9,8 @@ import { readAgentReport } from "../../cli/status/readAgentReport.ts";
 import { renderStatus } from "../../cli/status/renderStatus.ts";
 import type { StatusObservation } from "../../cli/status/StatusObservation.ts";
 import { annotations } from "../../lib/contract/names.ts";
-import { RecordedTerminal } from "../lab/RecordedTerminal.ts";
-import { namespaceObject, podObject, statusObservation } from "../lab/fixtures/statusObservation.ts";
+import { RecordedTerminal } from "../../testkit/programs/RecordedTerminal.ts";
+import { namespaceObject, podObject, statusObservation } from "../../testkit/fixtures/statusObservation.ts";
 import { fleetOf } from "./report/fleetOf.ts";
 
 /** Sets a terminal's title, cursor and color with C0 and C1 codes, reverses the text direction and forges a line. */

@@ -3,8 +3,8 @@ import { describe, it } from "node:test";
 import { findingCodes } from "../../cli/findingCodes.ts";
 import { helpTopic } from "../../cli/helpTopic.ts";
 import { runCommandLine } from "../../cli/runCommandLine.ts";
-import { readHelpTopics } from "../../tools/scripts/build/readHelpTopics.ts";
-import { RecordedTerminal } from "../lab/RecordedTerminal.ts";
+import { readHelpTopics } from "../../tools/build/readHelpTopics.ts";
+import { RecordedTerminal } from "../../testkit/programs/RecordedTerminal.ts";
 
 const topics = readHelpTopics();
 

@@ -8,9 +8,9 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { renderLogLine } from "../../cli/logsCommand.ts";
 import { runCommandLine } from "../../cli/runCommandLine.ts";
-import { kubeconfigText } from "../lab/stage/kubeconfigText.ts";
-import { eventually, patience } from "../lab/eventually.ts";
-import { RecordedTerminal } from "../lab/RecordedTerminal.ts";
+import { kubeconfigText } from "../../testkit/api/kubeconfigText.ts";
+import { eventually, patience } from "../../testkit/time/eventually.ts";
+import { RecordedTerminal } from "../../testkit/programs/RecordedTerminal.ts";
 
 const time = "2026-03-01T00:00:10.123Z";
 const confirmed = JSON.stringify({ level: "info", time, event: "peers.confirmed", msg: "Core is connected" });

@@ -11,8 +11,8 @@ import { describe, test } from "node:test";
 import { settingsByVariable } from "../../lib/contract/settings/readSettings.ts";
 import manifest from "../../package.json" with { type: "json" };
 import { injectionVariables } from "../../webhook/inject/injectionSettings.ts";
-import { kubeconfigText } from "../lab/stage/kubeconfigText.ts";
-import { longPatience } from "../lab/eventually.ts";
+import { kubeconfigText } from "../../testkit/api/kubeconfigText.ts";
+import { longPatience } from "../../testkit/time/eventually.ts";
 
 /** The bundle, as people run it: it starts in an eighth of the time that the source needs. */
 const entry = join(import.meta.dirname, "../../dist/cli.js");

@@ -2,12 +2,12 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { WatchedLimits } from "../../webhook/WatchedLimits.ts";
 import { ApiError } from "../../lib/kube/ApiError.ts";
-import { RecordedLog } from "../lab/RecordedLog.ts";
-import { TroubledApi } from "../lab/TroubledApi.ts";
-import { MemoryApi } from "../lab/memory-api/MemoryApi.ts";
-import { openNamespace } from "../lab/memory-api/openNamespace.ts";
-import { VirtualClock } from "../lab/VirtualClock.ts";
-import { SeededRandom } from "../lab/simulated/SeededRandom.ts";
+import { RecordedLog } from "../../testkit/programs/RecordedLog.ts";
+import { TroubledApi } from "../../testkit/api/TroubledApi.ts";
+import { MemoryApi } from "../../testkit/api/memory/MemoryApi.ts";
+import { openNamespace } from "../../testkit/api/memory/openNamespace.ts";
+import { VirtualClock } from "../../testkit/time/VirtualClock.ts";
+import { SeededRandom } from "../../testkit/time/SeededRandom.ts";
 
 describe("the limits of namespaces", () => {
   it("are followed, each for its namespace, and quotas only where injection is enabled", async () => {

@@ -7,11 +7,11 @@ import type { Check } from "../../cli/check/preChecks.ts";
 import { runCommandLine } from "../../cli/runCommandLine.ts";
 import { labels } from "../../lib/contract/names.ts";
 import type { KubeObject } from "../../lib/kube/KubeObject.ts";
-import { useControlPlane } from "../control-plane/useControlPlane.ts";
-import { eventually, longPatience, patience } from "../lab/eventually.ts";
-import { RecordedTerminal } from "../lab/RecordedTerminal.ts";
-import { RealPlane } from "../lab/stage/planes.ts";
-import { WebhookReplica } from "../lab/stage/WebhookReplica.ts";
+import { useControlPlane } from "../../testkit/api/control-plane/useControlPlane.ts";
+import { eventually, longPatience, patience } from "../../testkit/time/eventually.ts";
+import { RecordedTerminal } from "../../testkit/programs/RecordedTerminal.ts";
+import { RealPlane } from "../../testkit/cluster/planes.ts";
+import { WebhookReplica } from "../../testkit/programs/WebhookReplica.ts";
 
 const control = await useControlPlane(import.meta.url, { alone: true, since: 30 });
 

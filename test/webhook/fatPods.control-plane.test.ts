@@ -8,9 +8,9 @@ import { Reflector } from "../../lib/kube/reflector/Reflector.ts";
 import { systemClock } from "../../lib/runtime/Clock.ts";
 import { keptFields } from "../../webhook/keptFields.ts";
 import { readServiceAccount } from "../../webhook/provision/plan/ProvisionObservation.ts";
-import { callServer } from "../control-plane/callServer.ts";
-import { useControlPlane } from "../control-plane/useControlPlane.ts";
-import { eventually, longPatience } from "../lab/eventually.ts";
+import { callServer } from "../../testkit/api/control-plane/callServer.ts";
+import { useControlPlane } from "../../testkit/api/control-plane/useControlPlane.ts";
+import { eventually, longPatience } from "../../testkit/time/eventually.ts";
 
 // Megabyte-sized pods would slow down every pod list request.
 const control = await useControlPlane(import.meta.url, { alone: true });

@@ -14,14 +14,14 @@ import { planRemediation } from "../../webhook/provision/survey/planRemediation.
 import { planBindings } from "../../webhook/provision/plan/planBindings.ts";
 import { planCopies } from "../../webhook/provision/plan/list/planCopies.ts";
 import { readServiceAccount } from "../../webhook/provision/plan/ProvisionObservation.ts";
-import { makePeer } from "../lab/fixtures/makePeer.ts";
-import { makeStored } from "../lab/fixtures/makeStored.ts";
+import { makePeer } from "../../testkit/fixtures/makePeer.ts";
+import { makeStored } from "../../testkit/fixtures/makeStored.ts";
 import { isKept } from "../lib/kube/isKept.ts";
 import { recordReads } from "../lib/kube/recordReads.ts";
 import { arbitraryPods } from "./inject/arbitraryPods.ts";
-import { injectionContext } from "../lab/fixtures/injectionContext.ts";
-import { emptyCluster, provisionSettings } from "../lab/fixtures/emptyCluster.ts";
-import { makePod } from "../lab/fixtures/makePod.ts";
+import { injectionContext } from "../../testkit/fixtures/injectionContext.ts";
+import { emptyCluster, provisionSettings } from "../../testkit/fixtures/emptyCluster.ts";
+import { makePod } from "../../testkit/fixtures/makePod.ts";
 
 const { Pod: { fields: kept } = { fields: {} } } = keptFields;
 const { settings } = parseInjectionSettings({ AGENT_IMAGE: "agent:2" }, "2.0.0");

@@ -1,4 +1,4 @@
-import { markdownTable } from "../../test/lab/markdownTable.ts";
+import { markdownTable } from "./render/markdownTable.ts";
 import type { BarGroup } from "./render/drawBars.ts";
 import type { PartResult } from "./Results.ts";
 import { describeMedian, findMedian, type Median, ratioOf, type Selector } from "./findMedian.ts";

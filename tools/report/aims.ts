@@ -1,4 +1,4 @@
-import { markdownTable } from "../../test/lab/markdownTable.ts";
+import { markdownTable } from "./render/markdownTable.ts";
 import type { Results } from "./Results.ts";
 import { describeMedian, findMedian, ratioOf, type Selector } from "./findMedian.ts";
 

@@ -1,4 +1,4 @@
-import { fillPage, type GeneratedFile } from "../scripts/generate/GeneratedFile.ts";
+import { fillPage, type GeneratedFile } from "../generate/GeneratedFile.ts";
 import { drawBars } from "./render/drawBars.ts";
 import { type PartResult, type Results, resultsPath as source } from "./Results.ts";
 import { barGroups, leastSamples, renderReportTable } from "./Table.ts";

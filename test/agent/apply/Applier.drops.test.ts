@@ -2,10 +2,10 @@ import assert from "node:assert/strict";
 import { afterEach, describe, it } from "node:test";
 import { coreFailure } from "../../../agent/core/readAnswer.ts";
 import type { Peer } from "../../../lib/contract/Peer.ts";
-import type { CoreModelOptions } from "../../lab/fake-core/CoreModel.ts";
-import { PublicPeers } from "../../lab/fake-core/PublicPeers.ts";
-import { ApplierScene, type ApplierSceneOptions } from "../../lab/scenes/ApplierScene.ts";
-import { makeValidator } from "../../lab/fixtures/makeValidator.ts";
+import type { CoreModelOptions } from "../../../testkit/core/fake/CoreModel.ts";
+import { PublicPeers } from "../../../testkit/core/fake/PublicPeers.ts";
+import { ApplierScene, type ApplierSceneOptions } from "../../../testkit/programs/ApplierScene.ts";
+import { makeValidator } from "../../../testkit/fixtures/makeValidator.ts";
 
 const minute = 60_000;
 

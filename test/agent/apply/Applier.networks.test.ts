@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { afterEach, describe, it } from "node:test";
 import { networkOf, unknownNetwork } from "../../../lib/contract/networks.ts";
-import { ApplierScene, type ApplierSceneOptions } from "../../lab/scenes/ApplierScene.ts";
-import { makeValidator } from "../../lab/fixtures/makeValidator.ts";
+import { ApplierScene, type ApplierSceneOptions } from "../../../testkit/programs/ApplierScene.ts";
+import { makeValidator } from "../../../testkit/fixtures/makeValidator.ts";
 
 const testnet = "Test SDF Network ; September 2015";
 const [ours, theirs] = ["Example Net ; 2026", "Another Net ; 2026"];

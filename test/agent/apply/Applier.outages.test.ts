@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { afterEach, describe, it } from "node:test";
 import type { CoreApi } from "../../../agent/core/CoreApi.ts";
-import { ApplierScene } from "../../lab/scenes/ApplierScene.ts";
+import { ApplierScene } from "../../../testkit/programs/ApplierScene.ts";
 
 const minute = 60_000;
 

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { afterEach, describe, it } from "node:test";
 import type { Omission } from "../../../lib/contract/status/AgentStatus.ts";
-import { ApplierScene, type ApplierSceneOptions } from "../../lab/scenes/ApplierScene.ts";
-import { makeExternal } from "../../lab/fixtures/makeExternal.ts";
-import { makeValidator } from "../../lab/fixtures/makeValidator.ts";
+import { ApplierScene, type ApplierSceneOptions } from "../../../testkit/programs/ApplierScene.ts";
+import { makeExternal } from "../../../testkit/fixtures/makeExternal.ts";
+import { makeValidator } from "../../../testkit/fixtures/makeValidator.ts";
 
 function omitted(name: string, reason: Omission["reason"]): Omission {
   return { namespace: "validators", name, reason, detail: `because of ${reason}` };

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { afterEach, describe, it } from "node:test";
 import type { Peer } from "../../../lib/contract/Peer.ts";
-import { CoreModel, type CoreModelOptions } from "../../lab/fake-core/CoreModel.ts";
-import { makeValidator } from "../../lab/fixtures/makeValidator.ts";
-import { ApplierScene, type ApplierSceneOptions } from "../../lab/scenes/ApplierScene.ts";
+import { CoreModel, type CoreModelOptions } from "../../../testkit/core/fake/CoreModel.ts";
+import { makeValidator } from "../../../testkit/fixtures/makeValidator.ts";
+import { ApplierScene, type ApplierSceneOptions } from "../../../testkit/programs/ApplierScene.ts";
 
 const minute = 60_000;
 

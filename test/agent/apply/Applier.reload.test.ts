@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { afterEach, describe, it } from "node:test";
-import { ApplierScene, needingV2 } from "../../lab/scenes/ApplierScene.ts";
-import type { ApplierSceneOptions } from "../../lab/scenes/ApplierScene.ts";
-import { makeValidator } from "../../lab/fixtures/makeValidator.ts";
+import { ApplierScene, needingV2 } from "../../../testkit/programs/ApplierScene.ts";
+import type { ApplierSceneOptions } from "../../../testkit/programs/ApplierScene.ts";
+import { makeValidator } from "../../../testkit/fixtures/makeValidator.ts";
 
 const minute = 60_000;
 const four = ["10.0.0.2:11625", "10.0.0.3:11625", "10.0.0.4:11625"];

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { afterEach, describe, it } from "node:test";
 import type { CoreApi, CorePeer } from "../../../agent/core/CoreApi.ts";
-import type { CoreFault, CoreScript } from "../../lab/fake-core/CoreModel.ts";
-import { ApplierScene } from "../../lab/scenes/ApplierScene.ts";
-import type { ApplierSceneOptions } from "../../lab/scenes/ApplierScene.ts";
-import { makeValidator } from "../../lab/fixtures/makeValidator.ts";
+import type { CoreFault, CoreScript } from "../../../testkit/core/fake/CoreModel.ts";
+import { ApplierScene } from "../../../testkit/programs/ApplierScene.ts";
+import type { ApplierSceneOptions } from "../../../testkit/programs/ApplierScene.ts";
+import { makeValidator } from "../../../testkit/fixtures/makeValidator.ts";
 
 const minute = 60_000;
 

@@ -3,9 +3,9 @@ import { it } from "node:test";
 import * as fc from "fast-check";
 import type { CoreApi } from "../../../agent/core/CoreApi.ts";
 import type { Peer } from "../../../lib/contract/Peer.ts";
-import type { CoreFault, CoreScript } from "../../lab/fake-core/CoreModel.ts";
-import { ApplierScene } from "../../lab/scenes/ApplierScene.ts";
-import { makeValidator } from "../../lab/fixtures/makeValidator.ts";
+import type { CoreFault, CoreScript } from "../../../testkit/core/fake/CoreModel.ts";
+import { ApplierScene } from "../../../testkit/programs/ApplierScene.ts";
+import { makeValidator } from "../../../testkit/fixtures/makeValidator.ts";
 
 /** An event that affects a Core or its agent. Some time passes after each event. */
 type Event =

@@ -2,10 +2,10 @@ import assert from "node:assert/strict";
 import { afterEach, describe, it } from "node:test";
 import type { CoreApi } from "../../../agent/core/CoreApi.ts";
 import type { Peer } from "../../../lib/contract/Peer.ts";
-import { ApplierScene, needingV2 } from "../../lab/scenes/ApplierScene.ts";
-import type { ApplierSceneOptions } from "../../lab/scenes/ApplierScene.ts";
-import { makeDocument } from "../../lab/fixtures/makeDocument.ts";
-import { makeValidator } from "../../lab/fixtures/makeValidator.ts";
+import { ApplierScene, needingV2 } from "../../../testkit/programs/ApplierScene.ts";
+import type { ApplierSceneOptions } from "../../../testkit/programs/ApplierScene.ts";
+import { makeDocument } from "../../../testkit/fixtures/makeDocument.ts";
+import { makeValidator } from "../../../testkit/fixtures/makeValidator.ts";
 
 const minute = 60_000;
 /** A validator that appears only in an edited list. */

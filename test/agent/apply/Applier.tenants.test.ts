@@ -3,8 +3,8 @@ import { afterEach, describe, it } from "node:test";
 import type { CoreApi } from "../../../agent/core/CoreApi.ts";
 import { planDialing } from "../../../agent/apply/choose/planDialing.ts";
 import type { Peer } from "../../../lib/contract/Peer.ts";
-import { ApplierScene, type ApplierSceneOptions } from "../../lab/scenes/ApplierScene.ts";
-import { makeValidator } from "../../lab/fixtures/makeValidator.ts";
+import { ApplierScene, type ApplierSceneOptions } from "../../../testkit/programs/ApplierScene.ts";
+import { makeValidator } from "../../../testkit/fixtures/makeValidator.ts";
 
 const minute = 60_000;
 

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { afterEach, describe, it } from "node:test";
-import { ApplierScene, needingV2 } from "../../lab/scenes/ApplierScene.ts";
-import type { ApplierSceneOptions } from "../../lab/scenes/ApplierScene.ts";
-import { makeExternal } from "../../lab/fixtures/makeExternal.ts";
-import { makeValidator } from "../../lab/fixtures/makeValidator.ts";
+import { ApplierScene, needingV2 } from "../../../testkit/programs/ApplierScene.ts";
+import type { ApplierSceneOptions } from "../../../testkit/programs/ApplierScene.ts";
+import { makeExternal } from "../../../testkit/fixtures/makeExternal.ts";
+import { makeValidator } from "../../../testkit/fixtures/makeValidator.ts";
 
 const minute = 60_000;
 

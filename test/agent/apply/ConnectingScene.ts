@@ -1,12 +1,12 @@
 import { renderPeers } from "../../../lib/contract/renderPeers.ts";
 import { systemClock as clock } from "../../../lib/runtime/Clock.ts";
-import { CoreModel } from "../../lab/fake-core/CoreModel.ts";
-import { FakeCore } from "../../lab/fake-core/FakeCore.ts";
-import { FakeNetwork } from "../../lab/fake-core/FakeNetwork.ts";
+import { CoreModel } from "../../../testkit/core/fake/CoreModel.ts";
+import { FakeCore } from "../../../testkit/core/fake/FakeCore.ts";
+import { FakeNetwork } from "../../../testkit/core/fake/FakeNetwork.ts";
 import { MountedDirectory } from "../files/MountedDirectory.ts";
-import { RunningAgent } from "../../lab/fleet/RunningAgent.ts";
-import type { RunningAgentOptions } from "../../lab/fleet/RunningAgent.ts";
-import { makeValidator } from "../../lab/fixtures/makeValidator.ts";
+import { RunningAgent } from "../../../testkit/programs/RunningAgent.ts";
+import type { RunningAgentOptions } from "../../../testkit/programs/RunningAgent.ts";
+import { makeValidator } from "../../../testkit/fixtures/makeValidator.ts";
 
 const passphrase = "Test SDF Network ; September 2015";
 

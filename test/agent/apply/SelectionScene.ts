@@ -3,10 +3,10 @@ import { PeerSelection } from "../../../agent/apply/choose/PeerSelection.ts";
 import type { MountedDocument } from "../../../agent/files/MountedList.ts";
 import type { PeerSelectionStatus } from "../../../lib/contract/status/AgentStatus.ts";
 import type { Peer } from "../../../lib/contract/Peer.ts";
-import { RecordedLog } from "../../lab/RecordedLog.ts";
-import { VirtualClock } from "../../lab/VirtualClock.ts";
-import { makeDocument } from "../../lab/fixtures/makeDocument.ts";
-import { ScriptedPeerView } from "../../lab/ScriptedPeerView.ts";
+import { RecordedLog } from "../../../testkit/programs/RecordedLog.ts";
+import { VirtualClock } from "../../../testkit/time/VirtualClock.ts";
+import { makeDocument } from "../../../testkit/fixtures/makeDocument.ts";
+import { ScriptedPeerView } from "../../../testkit/programs/ScriptedPeerView.ts";
 
 /** A selection between a view and a mounted list that the test sets, in virtual time. */
 export class SelectionScene {

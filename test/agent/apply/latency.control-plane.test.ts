@@ -2,13 +2,13 @@ import { afterEach, before, describe, it } from "node:test";
 import { HttpKubeApi } from "../../../lib/kube/http/HttpKubeApi.ts";
 import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
 import { systemClock } from "../../../lib/runtime/Clock.ts";
-import { useControlPlane } from "../../control-plane/useControlPlane.ts";
-import { freePort } from "../../lab/stage/freePort.ts";
-import { eventually, longPatience, patience } from "../../lab/eventually.ts";
-import { patientCall } from "../../lab/neverAborted.ts";
-import { objects } from "../../lab/fixtures/objects.ts";
+import { useControlPlane } from "../../../testkit/api/control-plane/useControlPlane.ts";
+import { freePort } from "../../../testkit/network/freePort.ts";
+import { eventually, longPatience, patience } from "../../../testkit/time/eventually.ts";
+import { patientCall } from "../../../testkit/api/neverAborted.ts";
+import { objects } from "../../../testkit/fixtures/objects.ts";
 import { ConnectingScene } from "./ConnectingScene.ts";
-import { makeValidator } from "../../lab/fixtures/makeValidator.ts";
+import { makeValidator } from "../../../testkit/fixtures/makeValidator.ts";
 
 const control = await useControlPlane(import.meta.url);
 /** Each round adds a validator. `npm run test:confirmation` runs more rounds. */

@@ -3,12 +3,12 @@ import type { Socket } from "node:net";
 import { afterEach, describe, it } from "node:test";
 import type { CoreFailure, CorePeer, CoreResult } from "../../../agent/core/CoreApi.ts";
 import { HttpCoreApi } from "../../../agent/core/HttpCoreApi.ts";
-import type { CoreFault } from "../../lab/fake-core/CoreModel.ts";
-import { FakeCore } from "../../lab/fake-core/FakeCore.ts";
-import type { FakeCoreOptions } from "../../lab/fake-core/FakeCore.ts";
-import { FakeNetwork } from "../../lab/fake-core/FakeNetwork.ts";
-import { eventually, patience } from "../../lab/eventually.ts";
-import { VirtualClock } from "../../lab/VirtualClock.ts";
+import type { CoreFault } from "../../../testkit/core/fake/CoreModel.ts";
+import { FakeCore } from "../../../testkit/core/fake/FakeCore.ts";
+import type { FakeCoreOptions } from "../../../testkit/core/fake/FakeCore.ts";
+import { FakeNetwork } from "../../../testkit/core/fake/FakeNetwork.ts";
+import { eventually, patience } from "../../../testkit/time/eventually.ts";
+import { VirtualClock } from "../../../testkit/time/VirtualClock.ts";
 import { RawServer } from "./RawServer.ts";
 
 const passphrase = "Test SDF Network ; September 2015";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { afterEach, describe, it } from "node:test";
 import { OtherNetworkError } from "../../../agent/core/askNodeId.ts";
 import { PeerProbes } from "../../../agent/core/PeerProbes.ts";
-import { VirtualClock } from "../../lab/VirtualClock.ts";
+import { VirtualClock } from "../../../testkit/time/VirtualClock.ts";
 
 const at = (ip: string) => ({ address: `${ip}:11625`, passphrases: ["ours"] });
 

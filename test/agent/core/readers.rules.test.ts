@@ -4,7 +4,7 @@ import { describe, it } from "node:test";
 import { type CoreAnswer, readConfigReload, readConnect } from "../../../agent/core/readAnswer.ts";
 import { readInfo } from "../../../agent/core/readInfo.ts";
 import { readPeers } from "../../../agent/core/readPeers.ts";
-import { readRecording, recordedBody } from "../../lab/fake-core/Recording.ts";
+import { readRecording, recordedBody } from "../../../testkit/core/fake/Recording.ts";
 
 const recording = readRecording("19.0.1");
 

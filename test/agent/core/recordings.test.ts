@@ -5,7 +5,7 @@ import { type CoreAnswer, readConfigReload, readConnect } from "../../../agent/c
 import { readInfo } from "../../../agent/core/readInfo.ts";
 import { readPeers } from "../../../agent/core/readPeers.ts";
 import { isAtRisk } from "../../../lib/contract/status/Quorum.ts";
-import { type Exchange, readRecording } from "../../lab/fake-core/Recording.ts";
+import { type Exchange, readRecording } from "../../../testkit/core/fake/Recording.ts";
 
 const versions = ["19.0.1", "27.1.0"] as const;
 

@@ -7,7 +7,7 @@ import { peerProbe } from "../../../agent/core/PeerProbe.ts";
 import { PeerProbes } from "../../../agent/core/PeerProbes.ts";
 import { systemClock as clock } from "../../../lib/runtime/Clock.ts";
 import { systemRandom as random } from "../../../lib/runtime/Random.ts";
-import { DnsServer } from "../../lab/servers/DnsServer.ts";
+import { DnsServer } from "../../../testkit/network/DnsServer.ts";
 
 const dns = await DnsServer.start(53);
 const { signal } = new AbortController();

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
 import { encodeStrkey } from "../../../agent/core/strkey.ts";
-import { makeCoreIdentity } from "../../lab/real-core/coreConfiguration.ts";
+import { makeCoreIdentity } from "../../../testkit/core/real/coreConfiguration.ts";
 
 it("keys are written as SEP-0023 has them", () => {
   const key = Buffer.from("3f0c34bf93ad0d9971d04ccc90f705511c838aad9734a4a2fb0d7a03fc7fe89a", "hex");

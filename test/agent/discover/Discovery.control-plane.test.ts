@@ -4,11 +4,11 @@ import { labels } from "../../../lib/contract/names.ts";
 import { HttpKubeApi } from "../../../lib/kube/http/HttpKubeApi.ts";
 import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
 import { systemClock } from "../../../lib/runtime/Clock.ts";
-import { installStellarNode } from "../../control-plane/startControlPlane.ts";
-import { useControlPlane } from "../../control-plane/useControlPlane.ts";
-import { eventually, longPatience, patience } from "../../lab/eventually.ts";
-import { patientCall } from "../../lab/neverAborted.ts";
-import { objects } from "../../lab/fixtures/objects.ts";
+import { installStellarNode } from "../../../testkit/api/control-plane/startControlPlane.ts";
+import { useControlPlane } from "../../../testkit/api/control-plane/useControlPlane.ts";
+import { eventually, longPatience, patience } from "../../../testkit/time/eventually.ts";
+import { patientCall } from "../../../testkit/api/neverAborted.ts";
+import { objects } from "../../../testkit/fixtures/objects.ts";
 import { RunningDiscovery } from "./RunningDiscovery.ts";
 
 // Use a dedicated server, so that deleting the CRD does not affect other tests.

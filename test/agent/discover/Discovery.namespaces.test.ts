@@ -4,9 +4,9 @@ import type { TestContext } from "node:test";
 import type { SourceSettings } from "../../../agent/discover/ClusterObserver.ts";
 import type { NamespacesStatus } from "../../../lib/contract/status/AgentStatus.ts";
 import { ApiError } from "../../../lib/kube/ApiError.ts";
-import { TroubledApi } from "../../lab/TroubledApi.ts";
-import { VirtualClock } from "../../lab/VirtualClock.ts";
-import { objects } from "../../lab/fixtures/objects.ts";
+import { TroubledApi } from "../../../testkit/api/TroubledApi.ts";
+import { VirtualClock } from "../../../testkit/time/VirtualClock.ts";
+import { objects } from "../../../testkit/fixtures/objects.ts";
 import { RunningDiscovery } from "./RunningDiscovery.ts";
 
 const { namespace, node, slice, endpoint } = objects;

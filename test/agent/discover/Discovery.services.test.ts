@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { describe, it, type TestContext } from "node:test";
 import { ApiError } from "../../../lib/kube/ApiError.ts";
-import { TroubledApi } from "../../lab/TroubledApi.ts";
-import { VirtualClock } from "../../lab/VirtualClock.ts";
-import { objects } from "../../lab/fixtures/objects.ts";
+import { TroubledApi } from "../../../testkit/api/TroubledApi.ts";
+import { VirtualClock } from "../../../testkit/time/VirtualClock.ts";
+import { objects } from "../../../testkit/fixtures/objects.ts";
 import { RunningDiscovery } from "./RunningDiscovery.ts";
 
 const { balancer, endpoint, namespace, node, slice } = objects;

@@ -5,10 +5,10 @@ import type { SourceSettings } from "../../../agent/discover/ClusterObserver.ts"
 import { isNamed } from "../../../lib/contract/Peer.ts";
 import { staticPeers, staticPeersName } from "../../../lib/contract/settings/staticPeers.ts";
 import { ApiError } from "../../../lib/kube/ApiError.ts";
-import { RecordedLog } from "../../lab/RecordedLog.ts";
-import { TroubledApi } from "../../lab/TroubledApi.ts";
-import { VirtualClock } from "../../lab/VirtualClock.ts";
-import { objects } from "../../lab/fixtures/objects.ts";
+import { RecordedLog } from "../../../testkit/programs/RecordedLog.ts";
+import { TroubledApi } from "../../../testkit/api/TroubledApi.ts";
+import { VirtualClock } from "../../../testkit/time/VirtualClock.ts";
+import { objects } from "../../../testkit/fixtures/objects.ts";
 import { RunningDiscovery } from "./RunningDiscovery.ts";
 
 const forbidden = new ApiError({ status: 403, reason: "Forbidden", message: "may not list configmaps" });

@@ -4,10 +4,10 @@ import type { TestContext } from "node:test";
 import * as fc from "fast-check";
 import type { SourceSettings } from "../../../agent/discover/ClusterObserver.ts";
 import { ApiError } from "../../../lib/kube/ApiError.ts";
-import { TroubledApi } from "../../lab/TroubledApi.ts";
-import { VirtualClock } from "../../lab/VirtualClock.ts";
-import { makeDocument } from "../../lab/fixtures/makeDocument.ts";
-import { objects } from "../../lab/fixtures/objects.ts";
+import { TroubledApi } from "../../../testkit/api/TroubledApi.ts";
+import { VirtualClock } from "../../../testkit/time/VirtualClock.ts";
+import { makeDocument } from "../../../testkit/fixtures/makeDocument.ts";
+import { objects } from "../../../testkit/fixtures/objects.ts";
 import { RunningDiscovery } from "./RunningDiscovery.ts";
 
 const { namespace, node, slice, endpoint } = objects;

@@ -4,11 +4,11 @@ import type { SourceSettings } from "../../../agent/discover/ClusterObserver.ts"
 import { ApiError } from "../../../lib/kube/ApiError.ts";
 import type { ClusterPod, Service } from "../../../lib/kube/KubeObject.ts";
 import { planServices } from "../../../webhook/provision/plan/planServices.ts";
-import { slicesOfService } from "../../lab/slicesOfService.ts";
-import { TroubledApi } from "../../lab/TroubledApi.ts";
-import { VirtualClock } from "../../lab/VirtualClock.ts";
-import { emptyCluster, provisionSettings } from "../../lab/fixtures/emptyCluster.ts";
-import { objects } from "../../lab/fixtures/objects.ts";
+import { slicesOfService } from "../../../testkit/cluster/slicesOfService.ts";
+import { TroubledApi } from "../../../testkit/api/TroubledApi.ts";
+import { VirtualClock } from "../../../testkit/time/VirtualClock.ts";
+import { emptyCluster, provisionSettings } from "../../../testkit/fixtures/emptyCluster.ts";
+import { objects } from "../../../testkit/fixtures/objects.ts";
 import { readSetup } from "./readSetup.ts";
 import { RunningDiscovery } from "./RunningDiscovery.ts";
 

@@ -6,8 +6,8 @@ import { readEndpointSlice } from "../../../agent/discover/read/readEndpointSlic
 import { readStellarNode } from "../../../agent/discover/read/readStellarNode.ts";
 import { parsePeerDocument } from "../../../lib/contract/parsePeerDocument.ts";
 import { renderPeers } from "../../../lib/contract/renderPeers.ts";
-import { objects } from "../../lab/fixtures/objects.ts";
-import { viewOf } from "../../lab/fixtures/viewOf.ts";
+import { objects } from "../../../testkit/fixtures/objects.ts";
+import { viewOf } from "../../../testkit/fixtures/viewOf.ts";
 
 const name = fc.constantFrom("a", "b", "c", "d");
 

@@ -7,10 +7,10 @@ import { MountedList } from "../../../agent/files/MountedList.ts";
 import { renderPeers } from "../../../lib/contract/renderPeers.ts";
 import { Heartbeat } from "../../../lib/runtime/Heartbeat.ts";
 import { type Clock, systemClock } from "../../../lib/runtime/Clock.ts";
-import { RecordedLog } from "../../lab/RecordedLog.ts";
-import { eventually, patience } from "../../lab/eventually.ts";
-import { VirtualClock } from "../../lab/VirtualClock.ts";
-import { makeValidator } from "../../lab/fixtures/makeValidator.ts";
+import { RecordedLog } from "../../../testkit/programs/RecordedLog.ts";
+import { eventually, patience } from "../../../testkit/time/eventually.ts";
+import { VirtualClock } from "../../../testkit/time/VirtualClock.ts";
+import { makeValidator } from "../../../testkit/fixtures/makeValidator.ts";
 import { MountedDirectory } from "./MountedDirectory.ts";
 import { RecordedMountedMetrics } from "./RecordedMountedMetrics.ts";
 

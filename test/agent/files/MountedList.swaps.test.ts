@@ -4,9 +4,9 @@ import { fileSystemAccess } from "../../../agent/files/DirectoryAccess.ts";
 import { MountedList } from "../../../agent/files/MountedList.ts";
 import { renderPeers } from "../../../lib/contract/renderPeers.ts";
 import { systemClock } from "../../../lib/runtime/Clock.ts";
-import { RecordedLog } from "../../lab/RecordedLog.ts";
-import { eventually, longPatience } from "../../lab/eventually.ts";
-import { makeValidator } from "../../lab/fixtures/makeValidator.ts";
+import { RecordedLog } from "../../../testkit/programs/RecordedLog.ts";
+import { eventually, longPatience } from "../../../testkit/time/eventually.ts";
+import { makeValidator } from "../../../testkit/fixtures/makeValidator.ts";
 import { MountedDirectory } from "./MountedDirectory.ts";
 import { RecordedMountedMetrics } from "./RecordedMountedMetrics.ts";
 

@@ -4,9 +4,9 @@ import { MountedList } from "../../../agent/files/MountedList.ts";
 import type { MountedFiles } from "../../../agent/files/readMountedFiles.ts";
 import type { PodEvent } from "../../../agent/PodEvents.ts";
 import { hashPeers, renderPeers } from "../../../lib/contract/renderPeers.ts";
-import { RecordedLog } from "../../lab/RecordedLog.ts";
-import { VirtualClock } from "../../lab/VirtualClock.ts";
-import { makeValidator } from "../../lab/fixtures/makeValidator.ts";
+import { RecordedLog } from "../../../testkit/programs/RecordedLog.ts";
+import { VirtualClock } from "../../../testkit/time/VirtualClock.ts";
+import { makeValidator } from "../../../testkit/fixtures/makeValidator.ts";
 import { RecordedMountedMetrics } from "./RecordedMountedMetrics.ts";
 import { ScriptedDirectory } from "./ScriptedDirectory.ts";
 

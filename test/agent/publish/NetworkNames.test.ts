@@ -5,7 +5,7 @@ import { NetworkNames } from "../../../agent/publish/NetworkNames.ts";
 import { configMapKeys } from "../../../lib/contract/names.ts";
 import { unknownNetwork } from "../../../lib/contract/networks.ts";
 import { renderPeers } from "../../../lib/contract/renderPeers.ts";
-import { makeValidator } from "../../lab/fixtures/makeValidator.ts";
+import { makeValidator } from "../../../testkit/fixtures/makeValidator.ts";
 
 /** The names that one term gives a validator whose Core answers so, while the stored list has each of `stored`. */
 function namesWith(answer: Answer, stored: readonly string[]) {

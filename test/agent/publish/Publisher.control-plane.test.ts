@@ -6,12 +6,12 @@ import { renderPeers } from "../../../lib/contract/renderPeers.ts";
 import { ApiError } from "../../../lib/kube/ApiError.ts";
 import type { Lease } from "../../../lib/kube/election/Lease.ts";
 import type { ConfigMap } from "../../../lib/kube/KubeObject.ts";
-import { useControlPlane } from "../../control-plane/useControlPlane.ts";
-import { eventually, patience } from "../../lab/eventually.ts";
-import { patientCall } from "../../lab/neverAborted.ts";
-import { AgentsOnServer } from "../../lab/fleet/AgentsOnServer.ts";
-import { makePeer } from "../../lab/fixtures/makePeer.ts";
-import { PublishingCandidate } from "../../lab/scenes/PublishingCandidate.ts";
+import { useControlPlane } from "../../../testkit/api/control-plane/useControlPlane.ts";
+import { eventually, patience } from "../../../testkit/time/eventually.ts";
+import { patientCall } from "../../../testkit/api/neverAborted.ts";
+import { AgentsOnServer } from "../../../testkit/programs/AgentsOnServer.ts";
+import { makePeer } from "../../../testkit/fixtures/makePeer.ts";
+import { PublishingCandidate } from "../../../testkit/programs/PublishingCandidate.ts";
 
 const control = await useControlPlane(import.meta.url, { alone: true });
 const successions = 20;

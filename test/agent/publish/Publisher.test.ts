@@ -7,13 +7,13 @@ import { PublicationRefusedError } from "../../../agent/publish/PublicationRefus
 import { Publisher } from "../../../agent/publish/Publisher.ts";
 import { StepDownError } from "../../../lib/kube/election/StepDownError.ts";
 import type { ConfigMap } from "../../../lib/kube/KubeObject.ts";
-import { peersObjects } from "../../lab/peersObjects.ts";
-import { TroubledApi } from "../../lab/TroubledApi.ts";
-import { RecordedLog } from "../../lab/RecordedLog.ts";
-import { VirtualClock } from "../../lab/VirtualClock.ts";
-import { unasked } from "../../lab/fixtures/unasked.ts";
-import { makePeer } from "../../lab/fixtures/makePeer.ts";
-import { makeStored } from "../../lab/fixtures/makeStored.ts";
+import { peersObjects } from "../../../testkit/api/peersObjects.ts";
+import { TroubledApi } from "../../../testkit/api/TroubledApi.ts";
+import { RecordedLog } from "../../../testkit/programs/RecordedLog.ts";
+import { VirtualClock } from "../../../testkit/time/VirtualClock.ts";
+import { unasked } from "../../../testkit/fixtures/unasked.ts";
+import { makePeer } from "../../../testkit/fixtures/makePeer.ts";
+import { makeStored } from "../../../testkit/fixtures/makeStored.ts";
 
 const three = [makePeer(1), makePeer(2), makePeer(3)];
 

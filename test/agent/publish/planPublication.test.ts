@@ -14,8 +14,8 @@ import type { Peer } from "../../../lib/contract/Peer.ts";
 import { hashPeers } from "../../../lib/contract/renderPeers.ts";
 import { compareRevisions } from "../../../lib/contract/revision.ts";
 import type { ConfigMap } from "../../../lib/kube/KubeObject.ts";
-import { makePeer } from "../../lab/fixtures/makePeer.ts";
-import { makeStored } from "../../lab/fixtures/makeStored.ts";
+import { makePeer } from "../../../testkit/fixtures/makePeer.ts";
+import { makeStored } from "../../../testkit/fixtures/makeStored.ts";
 
 type Data = Record<string, string | null>;
 

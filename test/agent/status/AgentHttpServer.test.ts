@@ -7,8 +7,8 @@ import { afterEach, beforeEach, describe, it } from "node:test";
 import { AgentHttpServer } from "../../../agent/status/AgentHttpServer.ts";
 import { AgentMetrics } from "../../../agent/status/AgentMetrics.ts";
 import { Heartbeat } from "../../../lib/runtime/Heartbeat.ts";
-import { RecordedLog } from "../../lab/RecordedLog.ts";
-import { VirtualClock } from "../../lab/VirtualClock.ts";
+import { RecordedLog } from "../../../testkit/programs/RecordedLog.ts";
+import { VirtualClock } from "../../../testkit/time/VirtualClock.ts";
 
 const paths = ["/healthz", "/readyz", "/metrics", "/status", "/core/healthz"];
 

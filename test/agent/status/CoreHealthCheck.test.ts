@@ -3,8 +3,8 @@ import { describe, it } from "node:test";
 import type { CoreFailure, CoreResult } from "../../../agent/core/CoreApi.ts";
 import { CoreHealthCheck } from "../../../agent/status/CoreHealthCheck.ts";
 import type { CoreInfo } from "../../../lib/contract/status/AgentStatus.ts";
-import { makeInfo } from "../../lab/fixtures/makeInfo.ts";
-import { VirtualClock } from "../../lab/VirtualClock.ts";
+import { makeInfo } from "../../../testkit/fixtures/makeInfo.ts";
+import { VirtualClock } from "../../../testkit/time/VirtualClock.ts";
 
 /** A check beside a Core that has run for a day. */
 function open() {

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { it } from "node:test";
 import validateStatus from "../../../lib/contract/status/agentStatus.schema.generated.js";
-import { World } from "../../simulation/World.ts";
+import { World } from "../../soak/simulation/World.ts";
 
 interface Schema {
   readonly properties?: Readonly<Record<string, Schema>>;

@@ -3,7 +3,7 @@ import { describe, it } from "node:test";
 import { AgentMetrics } from "../../../agent/status/AgentMetrics.ts";
 import { formerEventField, withDeprecatedFields } from "../../../agent/status/deprecated.ts";
 import { createLog } from "../../../lib/runtime/createLog.ts";
-import { World } from "../../simulation/World.ts";
+import { World } from "../../soak/simulation/World.ts";
 
 describe("the deprecated fields of /status", async () => {
   const world = new World(1);

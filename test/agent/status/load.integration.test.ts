@@ -9,13 +9,13 @@ import { join } from "node:path";
 import { after, before, describe, it } from "node:test";
 import { fileURLToPath } from "node:url";
 import { systemClock } from "../../../lib/runtime/Clock.ts";
-import { MemoryApi } from "../../lab/memory-api/MemoryApi.ts";
-import { MemoryApiServer } from "../../lab/memory-api/MemoryApiServer.ts";
-import { freePort } from "../../lab/stage/freePort.ts";
-import { ManagedProcess } from "../../lab/stage/ManagedProcess.ts";
-import { MemoryGroup, peakMemory } from "../../lab/stage/MemoryGroup.ts";
-import { readLimits } from "../../lab/stage/readLimits.ts";
-import { eventually, longPatience } from "../../lab/eventually.ts";
+import { MemoryApi } from "../../../testkit/api/memory/MemoryApi.ts";
+import { MemoryApiServer } from "../../../testkit/api/memory/MemoryApiServer.ts";
+import { freePort } from "../../../testkit/network/freePort.ts";
+import { ManagedProcess } from "../../../testkit/process/ManagedProcess.ts";
+import { MemoryGroup, peakMemory } from "../../../testkit/process/MemoryGroup.ts";
+import { readLimits } from "../../../testkit/programs/readLimits.ts";
+import { eventually, longPatience } from "../../../testkit/time/eventually.ts";
 
 const program = fileURLToPath(new URL("../../../dist/agent.js", import.meta.url));
 

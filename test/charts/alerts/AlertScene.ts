@@ -1,5 +1,5 @@
 import type { Registry } from "prom-client";
-import { VirtualClock } from "../../lab/VirtualClock.ts";
+import { VirtualClock } from "../../../testkit/time/VirtualClock.ts";
 import { testRules } from "../prometheus/promtool.ts";
 import type { AlertRule, Labels } from "../prometheus/readMonitoring.ts";
 import { interval, Recording } from "../prometheus/Recording.ts";

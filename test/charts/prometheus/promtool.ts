@@ -1,9 +1,9 @@
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { eventually, patience } from "../../lab/eventually.ts";
-import { findTool } from "../../lab/findTool.ts";
-import { runCommand } from "../../lab/runCommand.ts";
+import { eventually, patience } from "../../../testkit/time/eventually.ts";
+import { findTool } from "../../../testkit/process/findTool.ts";
+import { runCommand } from "../../../testkit/process/runCommand.ts";
 import { type AlertRule, type Labels, relabelConfigs, type Relabeling } from "./readMonitoring.ts";
 import { formatSeries, interval, type Recording } from "./Recording.ts";
 

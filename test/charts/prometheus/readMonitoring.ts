@@ -1,4 +1,4 @@
-import type { ControlPlane } from "../../control-plane/useControlPlane.ts";
+import type { ControlPlane } from "../../../testkit/api/control-plane/useControlPlane.ts";
 import { renderChart } from "../renderChart.ts";
 
 export type Labels = Readonly<Record<string, string>>;

@@ -6,8 +6,8 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { TestContext } from "node:test";
-import { eventually, patience } from "../../lab/eventually.ts";
-import { findTool } from "../../lab/findTool.ts";
+import { eventually, patience } from "../../../testkit/time/eventually.ts";
+import { findTool } from "../../../testkit/process/findTool.ts";
 import { type Endpoint, type Labels, type PodMonitor, relabelConfigs } from "./readMonitoring.ts";
 
 export const prometheus = findTool("prometheus");

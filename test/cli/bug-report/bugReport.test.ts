@@ -13,16 +13,16 @@ import type { ClusterApi } from "../../../cli/cluster/openCluster.ts";
 import { runCommandLine } from "../../../cli/runCommandLine.ts";
 import { ApiError } from "../../../lib/kube/ApiError.ts";
 import { systemClock } from "../../../lib/runtime/Clock.ts";
-import { MemoryApi } from "../../lab/memory-api/MemoryApi.ts";
-import { MemoryApiServer } from "../../lab/memory-api/MemoryApiServer.ts";
-import { installation } from "../../lab/fixtures/installation.ts";
-import { RecordedTerminal } from "../../lab/RecordedTerminal.ts";
+import { MemoryApi } from "../../../testkit/api/memory/MemoryApi.ts";
+import { MemoryApiServer } from "../../../testkit/api/memory/MemoryApiServer.ts";
+import { installation } from "../../../testkit/fixtures/installation.ts";
+import { RecordedTerminal } from "../../../testkit/programs/RecordedTerminal.ts";
 import {
   namespaceObject,
   peersConfigMap,
   podObject,
   statusObservation,
-} from "../../lab/fixtures/statusObservation.ts";
+} from "../../../testkit/fixtures/statusObservation.ts";
 
 const run = promisify(execFile);
 

@@ -3,9 +3,9 @@ import { describe, test } from "node:test";
 import type { Check } from "../../../cli/check/preChecks.ts";
 import { runCommandLine } from "../../../cli/runCommandLine.ts";
 import { labels } from "../../../lib/contract/names.ts";
-import { useControlPlane } from "../../control-plane/useControlPlane.ts";
-import { eventually, patience } from "../../lab/eventually.ts";
-import { RecordedTerminal } from "../../lab/RecordedTerminal.ts";
+import { useControlPlane } from "../../../testkit/api/control-plane/useControlPlane.ts";
+import { eventually, patience } from "../../../testkit/time/eventually.ts";
+import { RecordedTerminal } from "../../../testkit/programs/RecordedTerminal.ts";
 
 const control = await useControlPlane(import.meta.url, { alone: true });
 

@@ -6,7 +6,7 @@ import type { ClusterApi } from "../../../cli/cluster/openCluster.ts";
 import { annotations, labels } from "../../../lib/contract/names.ts";
 import { ApiError } from "../../../lib/kube/ApiError.ts";
 import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
-import { installation } from "../../lab/fixtures/installation.ts";
+import { installation } from "../../../testkit/fixtures/installation.ts";
 import { readManifests } from "../setups/Setup.ts";
 
 test("check --pre finds NetworkPolicies that keep agents from the API server", async () => {

@@ -10,7 +10,7 @@ import { connectWith } from "../../../cli/cluster/connectWith.ts";
 import { observeAgents } from "../../../cli/status/observeAgents.ts";
 import { ApiError } from "../../../lib/kube/ApiError.ts";
 import { systemClock } from "../../../lib/runtime/Clock.ts";
-import { podObject } from "../../lab/fixtures/statusObservation.ts";
+import { podObject } from "../../../testkit/fixtures/statusObservation.ts";
 
 const { signal } = new AbortController();
 

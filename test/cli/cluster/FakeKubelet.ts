@@ -3,7 +3,7 @@ import type { IncomingMessage } from "node:http";
 import { createServer, type Server } from "node:https";
 import type { AddressInfo, Socket } from "node:net";
 import { issueAuthority, issueLeaf } from "../../../webhook/tls/CertificateAuthority.ts";
-import { acceptChannels, channelFrames, readClientFrame } from "../../lab/memory-api/channelFrames.ts";
+import { acceptChannels, channelFrames, readClientFrame } from "../../../testkit/api/memory/channelFrames.ts";
 
 /**
  * A kubelet's port-forward over WebSocket (cri/streaming/portforward/websocket.go). In its pods, port 1 is closed and

@@ -7,12 +7,12 @@ import { parse } from "yaml";
 import type { ClusterClient } from "../../../cli/cluster/ClusterClient.ts";
 import { openCluster } from "../../../cli/cluster/openCluster.ts";
 import { PodAsker } from "../../../cli/cluster/PodAsker.ts";
-import { useControlPlane } from "../../control-plane/useControlPlane.ts";
-import { eventually, patience } from "../../lab/eventually.ts";
-import { findTool } from "../../lab/findTool.ts";
-import { patientCall } from "../../lab/neverAborted.ts";
-import { SocksProxy } from "../../lab/servers/SocksProxy.ts";
-import { RecordedTerminal } from "../../lab/RecordedTerminal.ts";
+import { useControlPlane } from "../../../testkit/api/control-plane/useControlPlane.ts";
+import { eventually, patience } from "../../../testkit/time/eventually.ts";
+import { findTool } from "../../../testkit/process/findTool.ts";
+import { patientCall } from "../../../testkit/api/neverAborted.ts";
+import { SocksProxy } from "../../../testkit/network/SocksProxy.ts";
+import { RecordedTerminal } from "../../../testkit/programs/RecordedTerminal.ts";
 import { FakeKubelet } from "./FakeKubelet.ts";
 
 const control = await useControlPlane(import.meta.url);

@@ -4,8 +4,8 @@ import { sideBySideFindings } from "../../../cli/cluster/sideBySideFindings.ts";
 import { explainPod } from "../../../cli/explain/explainPod.ts";
 import { assessStatus } from "../../../cli/status/assessStatus.ts";
 import { podObservation } from "../explain/podObservation.ts";
-import { statusObservation } from "../../lab/fixtures/statusObservation.ts";
-import { installation } from "../../lab/fixtures/installation.ts";
+import { statusObservation } from "../../../testkit/fixtures/statusObservation.ts";
+import { installation } from "../../../testkit/fixtures/installation.ts";
 
 const first = installation();
 const second = installation({ name: "other", namespace: "elsewhere" });

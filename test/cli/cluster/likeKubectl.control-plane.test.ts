@@ -8,14 +8,14 @@ import { delimiter, join } from "node:path";
 import { promisify } from "node:util";
 import { after, before, describe, test } from "node:test";
 import { runCommandLine } from "../../../cli/runCommandLine.ts";
-import { findBinaries } from "../../control-plane/binaries.ts";
-import { useControlPlane } from "../../control-plane/useControlPlane.ts";
-import { clusterForms, TrustServer } from "../../lab/servers/TrustServer.ts";
-import { RecordedTerminal } from "../../lab/RecordedTerminal.ts";
-import { eventually, patience } from "../../lab/eventually.ts";
-import { findTool } from "../../lab/findTool.ts";
-import { SocksProxy } from "../../lab/servers/SocksProxy.ts";
-import { ConnectProxy } from "../../lab/servers/ConnectProxy.ts";
+import { findBinaries } from "../../../testkit/api/control-plane/binaries.ts";
+import { useControlPlane } from "../../../testkit/api/control-plane/useControlPlane.ts";
+import { clusterForms, TrustServer } from "../../../testkit/network/TrustServer.ts";
+import { RecordedTerminal } from "../../../testkit/programs/RecordedTerminal.ts";
+import { eventually, patience } from "../../../testkit/time/eventually.ts";
+import { findTool } from "../../../testkit/process/findTool.ts";
+import { SocksProxy } from "../../../testkit/network/SocksProxy.ts";
+import { ConnectProxy } from "../../../testkit/network/ConnectProxy.ts";
 
 const control = await useControlPlane(import.meta.url);
 

@@ -3,8 +3,8 @@ import { after, before, describe, it } from "node:test";
 import type { Explanation } from "../../../cli/explain/renderExplanation.ts";
 import { runCommandLine } from "../../../cli/runCommandLine.ts";
 import { labels } from "../../../lib/contract/names.ts";
-import { useControlPlane } from "../../control-plane/useControlPlane.ts";
-import { RecordedTerminal } from "../../lab/RecordedTerminal.ts";
+import { useControlPlane } from "../../../testkit/api/control-plane/useControlPlane.ts";
+import { RecordedTerminal } from "../../../testkit/programs/RecordedTerminal.ts";
 
 const control = await useControlPlane(import.meta.url, { since: 36 });
 

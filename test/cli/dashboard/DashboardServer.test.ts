@@ -4,7 +4,7 @@ import { request } from "node:http";
 import { text } from "node:stream/consumers";
 import { after, before, describe, test } from "node:test";
 import { DashboardServer } from "../../../cli/dashboard/DashboardServer.ts";
-import { eventually, patience } from "../../lab/eventually.ts";
+import { eventually, patience } from "../../../testkit/time/eventually.ts";
 import { fleetObservation } from "../report/fleetObservation.ts";
 import { StagedFleets } from "./StagedFleets.ts";
 import { fleetOf } from "../report/fleetOf.ts";

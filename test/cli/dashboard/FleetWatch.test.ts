@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { FleetWatch } from "../../../cli/dashboard/FleetWatch.ts";
 import { ApiError } from "../../../lib/kube/ApiError.ts";
-import { VirtualClock } from "../../lab/VirtualClock.ts";
-import { statusObservation } from "../../lab/fixtures/statusObservation.ts";
+import { VirtualClock } from "../../../testkit/time/VirtualClock.ts";
+import { statusObservation } from "../../../testkit/fixtures/statusObservation.ts";
 import { fleetOf } from "../report/fleetOf.ts";
 
 test("a fleet is polled every 5 s while a browser is connected, through an outage", async () => {

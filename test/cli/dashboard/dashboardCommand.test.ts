@@ -7,11 +7,11 @@ import type { PodHistory } from "../../../cli/page/Fleet.ts";
 import { runCommandLine } from "../../../cli/runCommandLine.ts";
 import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
 import { systemClock } from "../../../lib/runtime/Clock.ts";
-import { MemoryApi } from "../../lab/memory-api/MemoryApi.ts";
-import { MemoryApiServer } from "../../lab/memory-api/MemoryApiServer.ts";
-import { eventually, patience } from "../../lab/eventually.ts";
-import { RecordedTerminal } from "../../lab/RecordedTerminal.ts";
-import { namespaceObject, peersConfigMap } from "../../lab/fixtures/statusObservation.ts";
+import { MemoryApi } from "../../../testkit/api/memory/MemoryApi.ts";
+import { MemoryApiServer } from "../../../testkit/api/memory/MemoryApiServer.ts";
+import { eventually, patience } from "../../../testkit/time/eventually.ts";
+import { RecordedTerminal } from "../../../testkit/programs/RecordedTerminal.ts";
+import { namespaceObject, peersConfigMap } from "../../../testkit/fixtures/statusObservation.ts";
 
 const { signal } = new AbortController();
 

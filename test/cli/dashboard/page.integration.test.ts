@@ -8,11 +8,11 @@ import { type Browser, type BrowserContextOptions, chromium, type Page } from "p
 import { DashboardServer } from "../../../cli/dashboard/DashboardServer.ts";
 import type { Fleet, PodHistory } from "../../../cli/page/Fleet.ts";
 import { renderPage } from "../../../cli/report/renderPage.ts";
-import { bundlePage } from "../../../tools/scripts/build/bundlePage.ts";
-import { patience } from "../../lab/eventually.ts";
-import { findTool } from "../../lab/findTool.ts";
+import { bundlePage } from "../../../tools/build/bundlePage.ts";
+import { patience } from "../../../testkit/time/eventually.ts";
+import { findTool } from "../../../testkit/process/findTool.ts";
 import { fleetObservation, withAbsentNodes } from "../report/fleetObservation.ts";
-import { statusObservation } from "../../lab/fixtures/statusObservation.ts";
+import { statusObservation } from "../../../testkit/fixtures/statusObservation.ts";
 import { shrinkPicture } from "./shrinkPicture.ts";
 import { StagedFleets } from "./StagedFleets.ts";
 import { fleetOf } from "../report/fleetOf.ts";

@@ -9,8 +9,8 @@ import type { StatusObservation } from "../../../cli/status/StatusObservation.ts
 import { annotations, labels } from "../../../lib/contract/names.ts";
 import { ApiError } from "../../../lib/kube/ApiError.ts";
 import type { Service } from "../../../lib/kube/KubeObject.ts";
-import { agentAnswer } from "../../lab/fixtures/statusObservation.ts";
-import { neverAborted } from "../../lab/neverAborted.ts";
+import { agentAnswer } from "../../../testkit/fixtures/statusObservation.ts";
+import { neverAborted } from "../../../testkit/api/neverAborted.ts";
 import { of } from "../rollout/quorumFixtures.ts";
 import { drainFleet, seen, validator } from "./drainFleet.ts";
 

@@ -4,7 +4,7 @@ import { labels, names } from "../../../lib/contract/names.ts";
 import type { QuorumSet } from "../../../lib/contract/QuorumSet.ts";
 import { agentVariables } from "../../../lib/contract/settings/agentVariables.ts";
 import { type ClusterPod, objectKey } from "../../../lib/kube/KubeObject.ts";
-import { agentAnswer, statusObservation } from "../../lab/fixtures/statusObservation.ts";
+import { agentAnswer, statusObservation } from "../../../testkit/fixtures/statusObservation.ts";
 
 interface PodOptions {
   readonly namespace?: string;

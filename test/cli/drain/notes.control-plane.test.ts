@@ -7,12 +7,12 @@ import { assessStatus } from "../../../cli/status/assessStatus.ts";
 import { observeStatus } from "../../../cli/status/observeStatus.ts";
 import type { Status } from "../../../cli/status/Status.ts";
 import { systemClock } from "../../../lib/runtime/Clock.ts";
-import { toolEnvironment } from "../../control-plane/startControlPlane.ts";
-import { useControlPlane } from "../../control-plane/useControlPlane.ts";
-import { eventually, patience } from "../../lab/eventually.ts";
-import { neverAborted as signal } from "../../lab/neverAborted.ts";
-import { RecordedTerminal } from "../../lab/RecordedTerminal.ts";
-import { runCommand } from "../../lab/runCommand.ts";
+import { toolEnvironment } from "../../../testkit/api/control-plane/startControlPlane.ts";
+import { useControlPlane } from "../../../testkit/api/control-plane/useControlPlane.ts";
+import { eventually, patience } from "../../../testkit/time/eventually.ts";
+import { neverAborted as signal } from "../../../testkit/api/neverAborted.ts";
+import { RecordedTerminal } from "../../../testkit/programs/RecordedTerminal.ts";
+import { runCommand } from "../../../testkit/process/runCommand.ts";
 import { validator } from "./drainFleet.ts";
 
 const control = await useControlPlane(import.meta.url);

@@ -8,7 +8,7 @@ import type { ClusterPod } from "../../../lib/kube/KubeObject.ts";
 import { readLimitRange } from "../../../webhook/inject/resources/LimitRange.ts";
 import { readResourceQuota } from "../../../webhook/inject/resources/ResourceQuota.ts";
 import { goldenCases } from "../../webhook/inject/goldenCases.ts";
-import { installation } from "../../lab/fixtures/installation.ts";
+import { installation } from "../../../testkit/fixtures/installation.ts";
 import { livePod, namespaceObject, podObservation } from "./podObservation.ts";
 
 function codes(observation: PodObservation): readonly string[] {

@@ -3,7 +3,7 @@ import type { Observed } from "../../../cli/cluster/observe.ts";
 import type { PodObservation } from "../../../cli/explain/observePods.ts";
 import { labels } from "../../../lib/contract/names.ts";
 import type { ClusterPod, KubeObject } from "../../../lib/kube/KubeObject.ts";
-import { installation } from "../../lab/fixtures/installation.ts";
+import { installation } from "../../../testkit/fixtures/installation.ts";
 
 const enabled = { [labels.injection]: "enabled" };
 

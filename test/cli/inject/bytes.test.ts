@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { parse, parseAllDocuments } from "yaml";
 import { injectManifests } from "../../../cli/inject/injectManifests.ts";
-import { injectionContext } from "../../lab/fixtures/injectionContext.ts";
+import { injectionContext } from "../../../testkit/fixtures/injectionContext.ts";
 import { addedLines } from "./addedLines.ts";
 
 const { settings, server } = injectionContext();

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { describe, test } from "node:test";
 import { parse } from "yaml";
 import { runCommandLine } from "../../../cli/runCommandLine.ts";
-import { RecordedTerminal } from "../../lab/RecordedTerminal.ts";
+import { RecordedTerminal } from "../../../testkit/programs/RecordedTerminal.ts";
 
 const golden = join(import.meta.dirname, "../../webhook/inject/golden");
 const validator = join(golden, "minimal-validator/pod.yaml");

@@ -9,7 +9,7 @@ import { labels } from "../../../lib/contract/names.ts";
 import { planInjection } from "../../../webhook/inject/planInjection.ts";
 import { arbitraryPods } from "../../webhook/inject/arbitraryPods.ts";
 import { goldenCases } from "../../webhook/inject/goldenCases.ts";
-import { injectionContext } from "../../lab/fixtures/injectionContext.ts";
+import { injectionContext } from "../../../testkit/fixtures/injectionContext.ts";
 import { patchPod } from "../../webhook/inject/patchPod.ts";
 
 const { settings, server } = injectionContext();

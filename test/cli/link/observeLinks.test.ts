@@ -5,8 +5,8 @@ import { observeLinks } from "../../../cli/link/observeLinks.ts";
 import { assessStatus } from "../../../cli/status/assessStatus.ts";
 import { renderStatus } from "../../../cli/status/renderStatus.ts";
 import { ApiError } from "../../../lib/kube/ApiError.ts";
-import { installation } from "../../lab/fixtures/installation.ts";
-import { statusObservation } from "../../lab/fixtures/statusObservation.ts";
+import { installation } from "../../../testkit/fixtures/installation.ts";
+import { statusObservation } from "../../../testkit/fixtures/statusObservation.ts";
 
 const { signal } = new AbortController();
 

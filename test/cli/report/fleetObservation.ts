@@ -6,7 +6,7 @@ import type { StatusObservation, StellarNode } from "../../../cli/status/StatusO
 import { annotations } from "../../../lib/contract/names.ts";
 import type { Peer } from "../../../lib/contract/Peer.ts";
 import { hashPeers, renderPeers } from "../../../lib/contract/renderPeers.ts";
-import { podObject, statusObservation } from "../../lab/fixtures/statusObservation.ts";
+import { podObject, statusObservation } from "../../../testkit/fixtures/statusObservation.ts";
 
 function makePeer(network: string, index: number): Peer {
   const name = `${network === "mainnet" ? "core" : "test"}-${String(index).padStart(3, "0")}`;

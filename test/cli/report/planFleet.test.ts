@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import type { AgentAnswer } from "../../../cli/status/observeAgents.ts";
 import type { Peer } from "../../../lib/contract/Peer.ts";
-import { agentAnswer, podObject, statusObservation } from "../../lab/fixtures/statusObservation.ts";
+import { agentAnswer, podObject, statusObservation } from "../../../testkit/fixtures/statusObservation.ts";
 import { fleetObservation, withAbsentNodes } from "./fleetObservation.ts";
 import { fleetOf } from "./fleetOf.ts";
 

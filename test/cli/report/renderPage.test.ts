@@ -4,7 +4,7 @@ import { readFile, writeFile } from "node:fs/promises";
 import { describe, test } from "node:test";
 import { renderGraph } from "../../../cli/report/renderGraph.ts";
 import { renderPage } from "../../../cli/report/renderPage.ts";
-import { bundlePage } from "../../../tools/scripts/build/bundlePage.ts";
+import { bundlePage } from "../../../tools/build/bundlePage.ts";
 import { fleetObservation } from "./fleetObservation.ts";
 import { fleetOf } from "./fleetOf.ts";
 

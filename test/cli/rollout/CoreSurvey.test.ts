@@ -6,8 +6,8 @@ import { decideRestart } from "../../../cli/rollout/decideRestart.ts";
 import type { RolloutContext } from "../../../cli/rollout/RolloutApi.ts";
 import { annotations } from "../../../lib/contract/names.ts";
 import { ApiError } from "../../../lib/kube/ApiError.ts";
-import { neverAborted as signal } from "../../lab/neverAborted.ts";
-import { namespace } from "../../lab/scenes/RolloutCluster.ts";
+import { neverAborted as signal } from "../../../testkit/api/neverAborted.ts";
+import { namespace } from "../../../testkit/cluster/RolloutCluster.ts";
 import { RolloutScene } from "./RolloutScene.ts";
 import type { PodPort } from "../../../cli/cluster/ClusterClient.ts";
 

@@ -1,10 +1,10 @@
 import { rollout } from "../../../cli/rollout/rolloutCommand.ts";
 import { labels } from "../../../lib/contract/names.ts";
-import { CoreModel, type CoreModelOptions } from "../../lab/fake-core/CoreModel.ts";
-import { FakeNetwork } from "../../lab/fake-core/FakeNetwork.ts";
-import { VirtualClock } from "../../lab/VirtualClock.ts";
-import { RecordedTerminal } from "../../lab/RecordedTerminal.ts";
-import { type Containers, RolloutCluster } from "../../lab/scenes/RolloutCluster.ts";
+import { CoreModel, type CoreModelOptions } from "../../../testkit/core/fake/CoreModel.ts";
+import { FakeNetwork } from "../../../testkit/core/fake/FakeNetwork.ts";
+import { VirtualClock } from "../../../testkit/time/VirtualClock.ts";
+import { RecordedTerminal } from "../../../testkit/programs/RecordedTerminal.ts";
+import { type Containers, RolloutCluster } from "../../../testkit/cluster/RolloutCluster.ts";
 
 interface Outcome {
   readonly code: number | undefined;

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { assessStatus } from "../../../cli/status/assessStatus.ts";
-import { statusObservation } from "../../lab/fixtures/statusObservation.ts";
+import { statusObservation } from "../../../testkit/fixtures/statusObservation.ts";
 import { RolloutScene } from "./RolloutScene.ts";
 
 async function upgraded(): Promise<RolloutScene> {

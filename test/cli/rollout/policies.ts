@@ -1,5 +1,5 @@
 import { ApiError } from "../../../lib/kube/ApiError.ts";
-import type { PodPolicy } from "../../lab/scenes/RolloutCluster.ts";
+import type { PodPolicy } from "../../../testkit/cluster/RolloutCluster.ts";
 
 type Operation = Parameters<PodPolicy>[1];
 

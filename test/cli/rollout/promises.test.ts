@@ -2,9 +2,9 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { agentOf } from "../../../cli/cluster/podContainers.ts";
 import { isReady } from "../../../webhook/provision/survey/podHealth.ts";
-import { RecordedTerminal } from "../../lab/RecordedTerminal.ts";
-import type { PodPolicy } from "../../lab/scenes/RolloutCluster.ts";
-import { SeededRandom } from "../../lab/simulated/SeededRandom.ts";
+import { RecordedTerminal } from "../../../testkit/programs/RecordedTerminal.ts";
+import type { PodPolicy } from "../../../testkit/cluster/RolloutCluster.ts";
+import { SeededRandom } from "../../../testkit/time/SeededRandom.ts";
 import { mirror, refuse } from "./policies.ts";
 import { RolloutScene } from "./RolloutScene.ts";
 

@@ -7,10 +7,10 @@ import { rollout } from "../../../cli/rollout/rolloutCommand.ts";
 import { labels } from "../../../lib/contract/names.ts";
 import type { ClusterPod, KubeObject } from "../../../lib/kube/KubeObject.ts";
 import { systemClock } from "../../../lib/runtime/Clock.ts";
-import { useControlPlane } from "../../control-plane/useControlPlane.ts";
-import { eventually, patience } from "../../lab/eventually.ts";
-import { neverAborted as signal } from "../../lab/neverAborted.ts";
-import { RecordedTerminal } from "../../lab/RecordedTerminal.ts";
+import { useControlPlane } from "../../../testkit/api/control-plane/useControlPlane.ts";
+import { eventually, patience } from "../../../testkit/time/eventually.ts";
+import { neverAborted as signal } from "../../../testkit/api/neverAborted.ts";
+import { RecordedTerminal } from "../../../testkit/programs/RecordedTerminal.ts";
 
 const control = await useControlPlane(import.meta.url, { alone: true, since: 36 });
 

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { agentOf } from "../../../cli/cluster/podContainers.ts";
 import { labels, names } from "../../../lib/contract/names.ts";
-import { neverAborted } from "../../lab/neverAborted.ts";
+import { neverAborted } from "../../../testkit/api/neverAborted.ts";
 import { mirror, refuse } from "./policies.ts";
 import { onLine, RolloutScene } from "./RolloutScene.ts";
 

@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { agentOf } from "../../../cli/cluster/podContainers.ts";
 import { ApiError } from "../../../lib/kube/ApiError.ts";
-import { neverAborted } from "../../lab/neverAborted.ts";
-import { namespace } from "../../lab/scenes/RolloutCluster.ts";
+import { neverAborted } from "../../../testkit/api/neverAborted.ts";
+import { namespace } from "../../../testkit/cluster/RolloutCluster.ts";
 import { onLine, RolloutScene } from "./RolloutScene.ts";
 
 const call = { signal: neverAborted };

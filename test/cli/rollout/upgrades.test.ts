@@ -3,7 +3,7 @@ import { describe, test } from "node:test";
 import { agentOf } from "../../../cli/cluster/podContainers.ts";
 import type { RolloutReport } from "../../../cli/rollout/RolloutReport.ts";
 import { annotations } from "../../../lib/contract/names.ts";
-import { RecordedTerminal } from "../../lab/RecordedTerminal.ts";
+import { RecordedTerminal } from "../../../testkit/programs/RecordedTerminal.ts";
 import { interruptedAt, RolloutScene } from "./RolloutScene.ts";
 
 async function upgradedTo(tag: string, options = {}): Promise<RolloutScene> {

@@ -3,8 +3,8 @@ import { parseAllDocuments } from "yaml";
 import { knownPassphrases } from "../../../lib/contract/networks.ts";
 import { type ClusterPod, type KubeObject, objectKey } from "../../../lib/kube/KubeObject.ts";
 import { corePortsOf } from "../../../webhook/inject/corePorts.ts";
-import { podOf } from "../../examples/podOf.ts";
-import type { CoreModelOptions } from "../../lab/fake-core/CoreModel.ts";
+import { podOf } from "../../system/examples/podOf.ts";
+import type { CoreModelOptions } from "../../../testkit/core/fake/CoreModel.ts";
 
 /** Facts from a Core's own configuration. A mistake in a manifest does not change it. */
 export interface CoreFacts extends Pick<

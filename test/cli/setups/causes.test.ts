@@ -9,7 +9,7 @@ import type { Status } from "../../../cli/status/Status.ts";
 import { verdictCodes } from "../../../cli/Verdict.ts";
 import { ApiError } from "../../../lib/kube/ApiError.ts";
 import type { ClusterPod, KubeObject } from "../../../lib/kube/KubeObject.ts";
-import { neverAborted } from "../../lab/neverAborted.ts";
+import { neverAborted } from "../../../testkit/api/neverAborted.ts";
 import { describeFindings, type InMemory, runInMemory } from "./runInMemory.ts";
 import { setupOf, withCores } from "./Setup.ts";
 

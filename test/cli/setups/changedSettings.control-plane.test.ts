@@ -7,9 +7,9 @@ import { labels, names } from "../../../lib/contract/names.ts";
 import { HttpKubeApi } from "../../../lib/kube/http/HttpKubeApi.ts";
 import type { ConfigMap, KubeObject } from "../../../lib/kube/KubeObject.ts";
 import { systemClock } from "../../../lib/runtime/Clock.ts";
-import { useControlPlane } from "../../control-plane/useControlPlane.ts";
-import { eventually, longPatience } from "../../lab/eventually.ts";
-import { patientCall } from "../../lab/neverAborted.ts";
+import { useControlPlane } from "../../../testkit/api/control-plane/useControlPlane.ts";
+import { eventually, longPatience } from "../../../testkit/time/eventually.ts";
+import { patientCall } from "../../../testkit/api/neverAborted.ts";
 import { RunningSetup } from "./RunningSetup.ts";
 import { readManifests, setupOf } from "./Setup.ts";
 

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { renderStatus } from "../../../cli/status/renderStatus.ts";
 import { ApiError } from "../../../lib/kube/ApiError.ts";
-import { type ApiCall, InterceptedApi, type MakeCall } from "../../lab/InterceptedApi.ts";
+import { type ApiCall, InterceptedApi, type MakeCall } from "../../../testkit/api/InterceptedApi.ts";
 import { runInMemory } from "./runInMemory.ts";
 import { readManifests, type Setup, setupOf, withCores } from "./Setup.ts";
 

@@ -1,10 +1,10 @@
 import type { Status } from "../../../cli/status/Status.ts";
 import { names } from "../../../lib/contract/names.ts";
 import type { KubeApi } from "../../../lib/kube/KubeApi.ts";
-import { MemoryApi } from "../../lab/memory-api/MemoryApi.ts";
-import { openNamespace } from "../../lab/memory-api/openNamespace.ts";
-import { VirtualClock } from "../../lab/VirtualClock.ts";
-import { installation } from "../../lab/fixtures/installation.ts";
+import { MemoryApi } from "../../../testkit/api/memory/MemoryApi.ts";
+import { openNamespace } from "../../../testkit/api/memory/openNamespace.ts";
+import { VirtualClock } from "../../../testkit/time/VirtualClock.ts";
+import { installation } from "../../../testkit/fixtures/installation.ts";
 import { RunningSetup } from "./RunningSetup.ts";
 import type { Setup } from "./Setup.ts";
 

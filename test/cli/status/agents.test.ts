@@ -11,13 +11,13 @@ import type { AgentStatus } from "../../../lib/contract/status/AgentStatus.ts";
 import type { Quorum } from "../../../lib/contract/status/Quorum.ts";
 import { ApiError } from "../../../lib/kube/ApiError.ts";
 import type { ClusterPod } from "../../../lib/kube/KubeObject.ts";
-import { World } from "../../simulation/World.ts";
+import { World } from "../../soak/simulation/World.ts";
 import {
   agentAnswer,
   besideAnotherRelease,
   podObject,
   statusObservation,
-} from "../../lab/fixtures/statusObservation.ts";
+} from "../../../testkit/fixtures/statusObservation.ts";
 
 const { signal } = new AbortController();
 

@@ -6,7 +6,7 @@ import type { StatusObservation } from "../../../cli/status/StatusObservation.ts
 import { labels } from "../../../lib/contract/names.ts";
 import type { ClusterPod } from "../../../lib/kube/KubeObject.ts";
 import { parseInjectionSettings } from "../../../webhook/inject/injectionSettings.ts";
-import { installation } from "../../lab/fixtures/installation.ts";
+import { installation } from "../../../testkit/fixtures/installation.ts";
 import {
   agentAnswer,
   besideAnotherRelease,
@@ -15,7 +15,7 @@ import {
   podObject,
   statusObservation,
   stellarNode,
-} from "../../lab/fixtures/statusObservation.ts";
+} from "../../../testkit/fixtures/statusObservation.ts";
 import { fleetOf } from "../report/fleetOf.ts";
 
 function codes(changes: Partial<StatusObservation>): readonly string[] {

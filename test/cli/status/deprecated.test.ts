@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { assessStatus } from "../../../cli/status/assessStatus.ts";
 import { readAgentReport } from "../../../cli/status/readAgentReport.ts";
-import { agentAnswer, statusObservation } from "../../lab/fixtures/statusObservation.ts";
+import { agentAnswer, statusObservation } from "../../../testkit/fixtures/statusObservation.ts";
 
 function seenBy(answer: ReturnType<typeof agentAnswer>) {
   const [agent] = assessStatus(

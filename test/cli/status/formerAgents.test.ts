@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { assessStatus } from "../../../cli/status/assessStatus.ts";
 import { readAgentReport } from "../../../cli/status/readAgentReport.ts";
-import { statusObservation } from "../../lab/fixtures/statusObservation.ts";
+import { statusObservation } from "../../../testkit/fixtures/statusObservation.ts";
 
 /** The findings for an agent of 0eaf7cd with a healthy Core. The upgrade test asks real ones. */
 function findings(reason: string, state?: string): readonly string[] {

@@ -12,7 +12,7 @@ import { keepFields } from "../../../lib/kube/keepFields.ts";
 import { isKept } from "../../lib/kube/isKept.ts";
 import { recordReads } from "../../lib/kube/recordReads.ts";
 import { fleetOf } from "../report/fleetOf.ts";
-import { podObject, statusObservation, stellarNode } from "../../lab/fixtures/statusObservation.ts";
+import { podObject, statusObservation, stellarNode } from "../../../testkit/fixtures/statusObservation.ts";
 
 const { signal } = new AbortController();
 

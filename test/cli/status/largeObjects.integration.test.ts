@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { test, type TestContext } from "node:test";
 import { runCommandLine } from "../../../cli/runCommandLine.ts";
 import { labels } from "../../../lib/contract/names.ts";
-import { RecordedTerminal } from "../../lab/RecordedTerminal.ts";
+import { RecordedTerminal } from "../../../testkit/programs/RecordedTerminal.ts";
 
 const mebibyte = 2 ** 20;
 

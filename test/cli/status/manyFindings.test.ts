@@ -3,7 +3,7 @@ import { describe, test } from "node:test";
 import { assessStatus } from "../../../cli/status/assessStatus.ts";
 import { renderStatus } from "../../../cli/status/renderStatus.ts";
 import { fleetObservation } from "../report/fleetObservation.ts";
-import { statusObservation } from "../../lab/fixtures/statusObservation.ts";
+import { statusObservation } from "../../../testkit/fixtures/statusObservation.ts";
 
 describe("a status of 240 validators", () => {
   const observation = fleetObservation(200, 40);

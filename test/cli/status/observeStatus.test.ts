@@ -6,9 +6,9 @@ import { observeStatus } from "../../../cli/status/observeStatus.ts";
 import type { Status } from "../../../cli/status/Status.ts";
 import { ApiError } from "../../../lib/kube/ApiError.ts";
 import { type Lease, heldLease } from "../../../lib/kube/election/Lease.ts";
-import { MemoryApi } from "../../lab/memory-api/MemoryApi.ts";
-import { VirtualClock } from "../../lab/VirtualClock.ts";
-import { namespaceObject } from "../../lab/fixtures/statusObservation.ts";
+import { MemoryApi } from "../../../testkit/api/memory/MemoryApi.ts";
+import { VirtualClock } from "../../../testkit/time/VirtualClock.ts";
+import { namespaceObject } from "../../../testkit/fixtures/statusObservation.ts";
 
 const { signal } = new AbortController();
 const metadata = { namespace: "stellar-system", name: "stellar-peers" };

@@ -12,16 +12,16 @@ import { renderStatus } from "../../../cli/status/renderStatus.ts";
 import type { StatusObservation } from "../../../cli/status/StatusObservation.ts";
 import { labels } from "../../../lib/contract/names.ts";
 import type { ClusterPod } from "../../../lib/kube/KubeObject.ts";
-import { MemoryApi } from "../../lab/memory-api/MemoryApi.ts";
-import { VirtualClock } from "../../lab/VirtualClock.ts";
-import { installation } from "../../lab/fixtures/installation.ts";
+import { MemoryApi } from "../../../testkit/api/memory/MemoryApi.ts";
+import { VirtualClock } from "../../../testkit/time/VirtualClock.ts";
+import { installation } from "../../../testkit/fixtures/installation.ts";
 import {
   agentAnswer,
   namespaceObject,
   podObject,
   statusObservation,
   stellarNode,
-} from "../../lab/fixtures/statusObservation.ts";
+} from "../../../testkit/fixtures/statusObservation.ts";
 import { fleetOf } from "../report/fleetOf.ts";
 
 function seen<T>(...value: readonly T[]) {

@@ -3,7 +3,7 @@ import { describe, test } from "node:test";
 import { assessStatus } from "../../../cli/status/assessStatus.ts";
 import { readAgentReport } from "../../../cli/status/readAgentReport.ts";
 import { renderStatus } from "../../../cli/status/renderStatus.ts";
-import { agentAnswer, statusObservation } from "../../lab/fixtures/statusObservation.ts";
+import { agentAnswer, statusObservation } from "../../../testkit/fixtures/statusObservation.ts";
 
 const [alphaKey = "", betaKey = "", otherKey = ""] = ["A", "B", "C"].map((letter) => `G${letter.repeat(55)}`);
 const line = `PREFERRED_PEER_KEYS = ["${alphaKey}", "${betaKey}"]`;

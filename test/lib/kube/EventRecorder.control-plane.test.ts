@@ -4,9 +4,9 @@ import { EventRecorder, type EventNote } from "../../../lib/kube/EventRecorder.t
 import { HttpKubeApi } from "../../../lib/kube/http/HttpKubeApi.ts";
 import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
 import { systemClock } from "../../../lib/runtime/Clock.ts";
-import { useControlPlane } from "../../control-plane/useControlPlane.ts";
-import { eventually, patience } from "../../lab/eventually.ts";
-import { RecordedLog } from "../../lab/RecordedLog.ts";
+import { useControlPlane } from "../../../testkit/api/control-plane/useControlPlane.ts";
+import { eventually, patience } from "../../../testkit/time/eventually.ts";
+import { RecordedLog } from "../../../testkit/programs/RecordedLog.ts";
 
 const control = await useControlPlane(import.meta.url);
 

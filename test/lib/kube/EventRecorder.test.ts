@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { EventRecorder, type EventNote } from "../../../lib/kube/EventRecorder.ts";
 import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
-import { VirtualClock } from "../../lab/VirtualClock.ts";
-import { RecordedLog } from "../../lab/RecordedLog.ts";
+import { VirtualClock } from "../../../testkit/time/VirtualClock.ts";
+import { RecordedLog } from "../../../testkit/programs/RecordedLog.ts";
 
 const note = (text: string, namespace = "default"): EventNote => ({
   regarding: { apiVersion: "v1", kind: "Pod", namespace, name: "v0" },

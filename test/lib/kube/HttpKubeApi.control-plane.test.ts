@@ -1,6 +1,6 @@
 import { HttpKubeApi } from "../../../lib/kube/http/HttpKubeApi.ts";
 import { systemClock } from "../../../lib/runtime/Clock.ts";
-import { useControlPlane } from "../../control-plane/useControlPlane.ts";
+import { useControlPlane } from "../../../testkit/api/control-plane/useControlPlane.ts";
 import { kubeApiConformance } from "./kubeApiConformance.ts";
 
 const plane = await useControlPlane(import.meta.url);

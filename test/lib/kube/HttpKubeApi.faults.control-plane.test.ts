@@ -5,12 +5,12 @@ import { HttpKubeApi } from "../../../lib/kube/http/HttpKubeApi.ts";
 import type { Collection, WatchEnd, WatchEvent } from "../../../lib/kube/KubeApi.ts";
 import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
 import { type Clock, systemClock } from "../../../lib/runtime/Clock.ts";
-import { useControlPlane } from "../../control-plane/useControlPlane.ts";
-import { TcpProxy } from "../../lab/stage/TcpProxy.ts";
-import { eventually, patience } from "../../lab/eventually.ts";
-import { neverAborted } from "../../lab/neverAborted.ts";
-import { VirtualClock } from "../../lab/VirtualClock.ts";
-import { FaultyProxy } from "../../lab/servers/FaultyProxy.ts";
+import { useControlPlane } from "../../../testkit/api/control-plane/useControlPlane.ts";
+import { TcpProxy } from "../../../testkit/network/TcpProxy.ts";
+import { eventually, patience } from "../../../testkit/time/eventually.ts";
+import { neverAborted } from "../../../testkit/api/neverAborted.ts";
+import { VirtualClock } from "../../../testkit/time/VirtualClock.ts";
+import { FaultyProxy } from "../../../testkit/network/FaultyProxy.ts";
 
 const control = await useControlPlane(import.meta.url);
 

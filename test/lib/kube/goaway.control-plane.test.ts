@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { HttpKubeApi } from "../../../lib/kube/http/HttpKubeApi.ts";
 import { systemClock } from "../../../lib/runtime/Clock.ts";
-import { useControlPlane } from "../../control-plane/useControlPlane.ts";
+import { useControlPlane } from "../../../testkit/api/control-plane/useControlPlane.ts";
 
 const control = await useControlPlane(import.meta.url, { serverFlags: ["--goaway-chance=0.02"] });
 

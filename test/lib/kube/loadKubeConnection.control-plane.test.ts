@@ -6,10 +6,10 @@ import { afterEach, beforeEach, describe, it } from "node:test";
 import { ApiError } from "../../../lib/kube/ApiError.ts";
 import { HttpKubeApi } from "../../../lib/kube/http/HttpKubeApi.ts";
 import { loadKubeConnection } from "../../../lib/kube/loadKubeConnection.ts";
-import { useControlPlane } from "../../control-plane/useControlPlane.ts";
-import { VirtualClock } from "../../lab/VirtualClock.ts";
-import { FaultyProxy } from "../../lab/servers/FaultyProxy.ts";
-import { neverAborted } from "../../lab/neverAborted.ts";
+import { useControlPlane } from "../../../testkit/api/control-plane/useControlPlane.ts";
+import { VirtualClock } from "../../../testkit/time/VirtualClock.ts";
+import { FaultyProxy } from "../../../testkit/network/FaultyProxy.ts";
+import { neverAborted } from "../../../testkit/api/neverAborted.ts";
 
 const control = await useControlPlane(import.meta.url);
 const system = { apiVersion: "v1", kind: "Namespace", name: "kube-system" };

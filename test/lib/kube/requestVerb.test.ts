@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { it } from "node:test";
 import { HttpKubeApi } from "../../../lib/kube/http/HttpKubeApi.ts";
 import { systemClock } from "../../../lib/runtime/Clock.ts";
-import { MemoryApi } from "../../lab/memory-api/MemoryApi.ts";
-import { MemoryApiServer } from "../../lab/memory-api/MemoryApiServer.ts";
+import { MemoryApi } from "../../../testkit/api/memory/MemoryApi.ts";
+import { MemoryApiServer } from "../../../testkit/api/memory/MemoryApiServer.ts";
 
 it("each request is reported once with its verb and status", async (t) => {
   const memory = new MemoryApi({ clock: systemClock });

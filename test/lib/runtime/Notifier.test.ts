@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { Notifier } from "../../../lib/runtime/Notifier.ts";
-import { VirtualClock } from "../../lab/VirtualClock.ts";
+import { VirtualClock } from "../../../testkit/time/VirtualClock.ts";
 
 const forever = new AbortController().signal;
 

@@ -4,8 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, it } from "node:test";
 import { findInHosts, resolveHost, searchNames } from "../../../lib/runtime/resolveHost.ts";
-import { DnsServer } from "../../lab/servers/DnsServer.ts";
-import { eventually, patience } from "../../lab/eventually.ts";
+import { DnsServer } from "../../../testkit/network/DnsServer.ts";
+import { eventually, patience } from "../../../testkit/time/eventually.ts";
 
 const ofPod = "search val.svc.cluster.local svc.cluster.local cluster.local\noptions ndots:5\n";
 

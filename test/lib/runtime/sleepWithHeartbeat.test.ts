@@ -3,7 +3,7 @@ import { describe, it } from "node:test";
 import { Heartbeat } from "../../../lib/runtime/Heartbeat.ts";
 import { Notifier } from "../../../lib/runtime/Notifier.ts";
 import { sleepWithHeartbeat } from "../../../lib/runtime/sleepWithHeartbeat.ts";
-import { VirtualClock } from "../../lab/VirtualClock.ts";
+import { VirtualClock } from "../../../testkit/time/VirtualClock.ts";
 
 const { signal } = new AbortController();
 

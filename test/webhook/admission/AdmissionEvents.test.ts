@@ -3,11 +3,11 @@ import { describe, it } from "node:test";
 import { labels } from "../../../lib/contract/names.ts";
 import type { EventNote } from "../../../lib/kube/EventRecorder.ts";
 import { AdmissionEvents } from "../../../webhook/admission/AdmissionEvents.ts";
-import { RecordedLog } from "../../lab/RecordedLog.ts";
-import { MemoryApi } from "../../lab/memory-api/MemoryApi.ts";
-import { openNamespace } from "../../lab/memory-api/openNamespace.ts";
-import { SeededRandom } from "../../lab/simulated/SeededRandom.ts";
-import { VirtualClock } from "../../lab/VirtualClock.ts";
+import { RecordedLog } from "../../../testkit/programs/RecordedLog.ts";
+import { MemoryApi } from "../../../testkit/api/memory/MemoryApi.ts";
+import { openNamespace } from "../../../testkit/api/memory/openNamespace.ts";
+import { SeededRandom } from "../../../testkit/time/SeededRandom.ts";
+import { VirtualClock } from "../../../testkit/time/VirtualClock.ts";
 
 class Scene {
   readonly clock = new VirtualClock();

@@ -11,8 +11,8 @@ import type { AdmissionLimits } from "../../../webhook/admission/admissionLimits
 import { admissionLimits } from "../../../webhook/admission/admissionLimits.ts";
 import { AdmissionServer } from "../../../webhook/admission/AdmissionServer.ts";
 import type { InjectionContext } from "../../../webhook/inject/InjectionDecision.ts";
-import { eventually, longPatience } from "../../lab/eventually.ts";
-import { injectionContext } from "../../lab/fixtures/injectionContext.ts";
+import { eventually, longPatience } from "../../../testkit/time/eventually.ts";
+import { injectionContext } from "../../../testkit/fixtures/injectionContext.ts";
 import { selfSigned } from "./selfSigned.ts";
 
 export interface Answer {

@@ -3,10 +3,10 @@ import { it } from "node:test";
 import * as fc from "fast-check";
 import { buildResponse, readAdmissionReview } from "../../../webhook/admission/admissionReview.ts";
 import { decideRequest } from "../../../webhook/admission/ReviewHandler.ts";
-import { mutatedJson } from "../../fuzz/fuzz.ts";
+import { mutatedJson } from "../../soak/fuzz/fuzz.ts";
 import { arbitraryPods } from "../inject/arbitraryPods.ts";
 import { goldenCases } from "../inject/goldenCases.ts";
-import { injectionContext } from "../../lab/fixtures/injectionContext.ts";
+import { injectionContext } from "../../../testkit/fixtures/injectionContext.ts";
 import { patchPod } from "../inject/patchPod.ts";
 import { admissionReview } from "./admissionReview.ts";
 

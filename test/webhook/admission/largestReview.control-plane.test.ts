@@ -8,10 +8,10 @@ import { HttpKubeApi } from "../../../lib/kube/http/HttpKubeApi.ts";
 import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
 import { systemClock } from "../../../lib/runtime/Clock.ts";
 import { admissionLimits } from "../../../webhook/admission/admissionLimits.ts";
-import { useControlPlane } from "../../control-plane/useControlPlane.ts";
+import { useControlPlane } from "../../../testkit/api/control-plane/useControlPlane.ts";
 import { selfSigned } from "./selfSigned.ts";
 import { TestAdmission } from "./TestAdmission.ts";
-import { neverAborted } from "../../lab/neverAborted.ts";
+import { neverAborted } from "../../../testkit/api/neverAborted.ts";
 
 const control = await useControlPlane(import.meta.url);
 const { body: limit } = admissionLimits(256 * 2 ** 20);

@@ -3,10 +3,10 @@ import type { NamespaceLimits } from "../../../webhook/inject/resources/findObst
 import { readLimitRange } from "../../../webhook/inject/resources/LimitRange.ts";
 import { readResourceQuota } from "../../../webhook/inject/resources/ResourceQuota.ts";
 import { planInjection } from "../../../webhook/inject/planInjection.ts";
-import { callServer } from "../../control-plane/callServer.ts";
-import type { ControlPlane } from "../../control-plane/useControlPlane.ts";
+import { callServer } from "../../../testkit/api/control-plane/callServer.ts";
+import type { ControlPlane } from "../../../testkit/api/control-plane/useControlPlane.ts";
 import { TestAdmission } from "../admission/TestAdmission.ts";
-import { injectionContext } from "../../lab/fixtures/injectionContext.ts";
+import { injectionContext } from "../../../testkit/fixtures/injectionContext.ts";
 import { patchPod } from "./patchPod.ts";
 
 /** A LimitRange or a ResourceQuota. */

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { planInjection } from "../../../webhook/inject/planInjection.ts";
 import type { Pod } from "../../../webhook/inject/Pod.ts";
 import { cautionCases } from "./cautionCases.ts";
-import { injectionContext } from "../../lab/fixtures/injectionContext.ts";
+import { injectionContext } from "../../../testkit/fixtures/injectionContext.ts";
 import { patchPod } from "./patchPod.ts";
 
 for (const { title, pod, warning } of cautionCases)

@@ -12,7 +12,7 @@ import { parseInjectionSettings } from "../../../webhook/inject/injectionSetting
 import { planInjection } from "../../../webhook/inject/planInjection.ts";
 import { keptFields } from "../../../webhook/keptFields.ts";
 import { arbitraryPods } from "./arbitraryPods.ts";
-import { injectionContext } from "../../lab/fixtures/injectionContext.ts";
+import { injectionContext } from "../../../testkit/fixtures/injectionContext.ts";
 import { patchPod } from "./patchPod.ts";
 
 const namespace = { name: "plain", labels: { [labels.injection]: "enabled" } };

@@ -6,11 +6,11 @@ import { ApiError } from "../../../lib/kube/ApiError.ts";
 import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
 import { systemClock } from "../../../lib/runtime/Clock.ts";
 import { planInjection } from "../../../webhook/inject/planInjection.ts";
-import { useControlPlane } from "../../control-plane/useControlPlane.ts";
-import { mutatedJson } from "../../fuzz/fuzz.ts";
+import { useControlPlane } from "../../../testkit/api/control-plane/useControlPlane.ts";
+import { mutatedJson } from "../../soak/fuzz/fuzz.ts";
 import { arbitraryPods } from "./arbitraryPods.ts";
 import { goldenCases } from "./goldenCases.ts";
-import { injectionContext } from "../../lab/fixtures/injectionContext.ts";
+import { injectionContext } from "../../../testkit/fixtures/injectionContext.ts";
 import { patchPod } from "./patchPod.ts";
 
 const control = await useControlPlane(import.meta.url);

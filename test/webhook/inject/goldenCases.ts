@@ -2,8 +2,8 @@ import { existsSync, readFileSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { parse } from "yaml";
 import type { InjectionContext } from "../../../webhook/inject/InjectionDecision.ts";
-import { injectionContext } from "../../lab/fixtures/injectionContext.ts";
-import type { ContextChanges } from "../../lab/fixtures/injectionContext.ts";
+import { injectionContext } from "../../../testkit/fixtures/injectionContext.ts";
+import type { ContextChanges } from "../../../testkit/fixtures/injectionContext.ts";
 
 export interface GoldenCase {
   readonly name: string;

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
 import * as fc from "fast-check";
-import { useControlPlane } from "../../control-plane/useControlPlane.ts";
+import { useControlPlane } from "../../../testkit/api/control-plane/useControlPlane.ts";
 import { arbitraryDemands, arbitraryLimits } from "./arbitraryLimits.ts";
 import { LimitedNamespaces, hasAgent } from "./LimitedNamespaces.ts";
 import type { LimitObject, Verdict } from "./LimitedNamespaces.ts";

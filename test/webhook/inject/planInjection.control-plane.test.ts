@@ -3,11 +3,11 @@ import { after, before, describe, test } from "node:test";
 import { planInjection } from "../../../webhook/inject/planInjection.ts";
 import { qosClass } from "./qosClass.ts";
 import type { Pod } from "../../../webhook/inject/Pod.ts";
-import { callServer } from "../../control-plane/callServer.ts";
-import { useControlPlane } from "../../control-plane/useControlPlane.ts";
+import { callServer } from "../../../testkit/api/control-plane/callServer.ts";
+import { useControlPlane } from "../../../testkit/api/control-plane/useControlPlane.ts";
 import { TestAdmission } from "../admission/TestAdmission.ts";
 import { goldenCases } from "./goldenCases.ts";
-import { injectionContext } from "../../lab/fixtures/injectionContext.ts";
+import { injectionContext } from "../../../testkit/fixtures/injectionContext.ts";
 import { patchPod } from "./patchPod.ts";
 
 const control = await useControlPlane(import.meta.url);

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { annotations } from "../../../lib/contract/names.ts";
 import { planInjection } from "../../../webhook/inject/planInjection.ts";
-import { injectionContext } from "../../lab/fixtures/injectionContext.ts";
+import { injectionContext } from "../../../testkit/fixtures/injectionContext.ts";
 
 function validator(spec: object = {}, metadata: object = {}): Record<string, unknown> {
   return {

@@ -7,7 +7,7 @@ import { planInjection } from "../../../webhook/inject/planInjection.ts";
 import type { Pod } from "../../../webhook/inject/Pod.ts";
 import { qosClass } from "./qosClass.ts";
 import { arbitraryPods } from "./arbitraryPods.ts";
-import { injectionContext } from "../../lab/fixtures/injectionContext.ts";
+import { injectionContext } from "../../../testkit/fixtures/injectionContext.ts";
 import { patchPod } from "./patchPod.ts";
 
 const runs = { numRuns: 2000 };

@@ -10,7 +10,7 @@ import { changedSettings } from "../../../webhook/inject/changedSettings.ts";
 import { planInjection } from "../../../webhook/inject/planInjection.ts";
 import { hasCoreProbe } from "../../../webhook/inject/readiness.ts";
 import { keptFields } from "../../../webhook/keptFields.ts";
-import { injectionContext } from "../../lab/fixtures/injectionContext.ts";
+import { injectionContext } from "../../../testkit/fixtures/injectionContext.ts";
 import { patchPod } from "./patchPod.ts";
 import { readinessCases, readinessPod } from "./readinessCases.ts";
 

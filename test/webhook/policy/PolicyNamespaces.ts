@@ -4,9 +4,9 @@ import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
 import { type InjectionSettings } from "../../../webhook/inject/injectionSettings.ts";
 import { versionKey } from "../../../webhook/policy/injectionPolicy.ts";
 import { policySettings } from "../../../webhook/policy/policySettings.ts";
-import { callServer, type ServerAnswer } from "../../control-plane/callServer.ts";
-import type { ControlPlane } from "../../control-plane/useControlPlane.ts";
-import { eventually, patience } from "../../lab/eventually.ts";
+import { callServer, type ServerAnswer } from "../../../testkit/api/control-plane/callServer.ts";
+import type { ControlPlane } from "../../../testkit/api/control-plane/useControlPlane.ts";
+import { eventually, patience } from "../../../testkit/time/eventually.ts";
 import { renderChart } from "../../charts/renderChart.ts";
 
 /** The server's response to creating a pod. */

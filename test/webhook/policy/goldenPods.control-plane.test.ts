@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { after, before, describe, it } from "node:test";
 import { planInjection } from "../../../webhook/inject/planInjection.ts";
-import { useControlPlane } from "../../control-plane/useControlPlane.ts";
+import { useControlPlane } from "../../../testkit/api/control-plane/useControlPlane.ts";
 import { goldenCases } from "../inject/goldenCases.ts";
-import { injectionContext } from "../../lab/fixtures/injectionContext.ts";
+import { injectionContext } from "../../../testkit/fixtures/injectionContext.ts";
 import { patchPod } from "../inject/patchPod.ts";
 import { comparablePod } from "./comparablePod.ts";
 import { PolicyNamespaces } from "./PolicyNamespaces.ts";

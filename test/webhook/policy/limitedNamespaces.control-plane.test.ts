@@ -5,9 +5,9 @@ import { labels } from "../../../lib/contract/names.ts";
 import { foldLimits } from "../../../webhook/policy/foldLimits.ts";
 import { planPolicyInjection } from "../../../webhook/policy/planPolicyInjection.ts";
 import { skipReasons } from "../../../webhook/inject/InjectionDecision.ts";
-import { useControlPlane } from "../../control-plane/useControlPlane.ts";
+import { useControlPlane } from "../../../testkit/api/control-plane/useControlPlane.ts";
 import { arbitraryDemands, arbitraryLimits } from "../inject/arbitraryLimits.ts";
-import { injectionContext } from "../../lab/fixtures/injectionContext.ts";
+import { injectionContext } from "../../../testkit/fixtures/injectionContext.ts";
 import { hasAgent, LimitedNamespaces, type StoredPod } from "../inject/LimitedNamespaces.ts";
 import { type CreatedPod, PolicyNamespaces } from "./PolicyNamespaces.ts";
 

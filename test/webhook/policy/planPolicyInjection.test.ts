@@ -3,7 +3,7 @@ import { it } from "node:test";
 import { labels } from "../../../lib/contract/names.ts";
 import { readResourceQuota } from "../../../webhook/inject/resources/ResourceQuota.ts";
 import { planPolicyInjection } from "../../../webhook/policy/planPolicyInjection.ts";
-import { injectionContext } from "../../lab/fixtures/injectionContext.ts";
+import { injectionContext } from "../../../testkit/fixtures/injectionContext.ts";
 
 it("by the policy, a restarted validator gets its agent although the quota still counts its predecessor", () => {
   const decide = (used: string, cpu: string): string => {

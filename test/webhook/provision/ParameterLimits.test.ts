@@ -4,9 +4,9 @@ import { ApiError } from "../../../lib/kube/ApiError.ts";
 import { Notifier } from "../../../lib/runtime/Notifier.ts";
 import { parseInjectionSettings } from "../../../webhook/inject/injectionSettings.ts";
 import { ParameterLimits } from "../../../webhook/provision/ParameterLimits.ts";
-import { TroubledApi } from "../../lab/TroubledApi.ts";
-import { RecordedLog } from "../../lab/RecordedLog.ts";
-import { VirtualClock } from "../../lab/VirtualClock.ts";
+import { TroubledApi } from "../../../testkit/api/TroubledApi.ts";
+import { RecordedLog } from "../../../testkit/programs/RecordedLog.ts";
+import { VirtualClock } from "../../../testkit/time/VirtualClock.ts";
 import { readLimitRange } from "../../../webhook/inject/resources/LimitRange.ts";
 
 const minute = 60_000;

@@ -7,10 +7,10 @@ import { HttpKubeApi } from "../../../lib/kube/http/HttpKubeApi.ts";
 import type { ConfigMap, KubeObject, RoleBinding, Service } from "../../../lib/kube/KubeObject.ts";
 import { systemClock } from "../../../lib/runtime/Clock.ts";
 import { ProvisionWriter } from "../../../webhook/provision/write/ProvisionWriter.ts";
-import { useControlPlane } from "../../control-plane/useControlPlane.ts";
-import { eventually, longPatience, patience } from "../../lab/eventually.ts";
-import { patientCall } from "../../lab/neverAborted.ts";
-import { RunningProvisioner } from "../../lab/scenes/RunningProvisioner.ts";
+import { useControlPlane } from "../../../testkit/api/control-plane/useControlPlane.ts";
+import { eventually, longPatience, patience } from "../../../testkit/time/eventually.ts";
+import { patientCall } from "../../../testkit/api/neverAborted.ts";
+import { RunningProvisioner } from "../../../testkit/programs/RunningProvisioner.ts";
 
 const control = await useControlPlane(import.meta.url);
 

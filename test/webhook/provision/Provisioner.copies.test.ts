@@ -3,11 +3,11 @@ import { describe, it } from "node:test";
 import { labels } from "../../../lib/contract/names.ts";
 import type { ConfigMap } from "../../../lib/kube/KubeObject.ts";
 import { ownLabels } from "../../../webhook/provision/plan/ownership.ts";
-import { makePeer } from "../../lab/fixtures/makePeer.ts";
-import { makeStored } from "../../lab/fixtures/makeStored.ts";
-import { MemoryApi } from "../../lab/memory-api/MemoryApi.ts";
-import { VirtualClock } from "../../lab/VirtualClock.ts";
-import { RunningProvisioner } from "../../lab/scenes/RunningProvisioner.ts";
+import { makePeer } from "../../../testkit/fixtures/makePeer.ts";
+import { makeStored } from "../../../testkit/fixtures/makeStored.ts";
+import { MemoryApi } from "../../../testkit/api/memory/MemoryApi.ts";
+import { VirtualClock } from "../../../testkit/time/VirtualClock.ts";
+import { RunningProvisioner } from "../../../testkit/programs/RunningProvisioner.ts";
 
 const call = { signal: new AbortController().signal };
 

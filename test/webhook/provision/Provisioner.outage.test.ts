@@ -3,10 +3,10 @@ import { describe, it } from "node:test";
 import { labels } from "../../../lib/contract/names.ts";
 import { ApiError } from "../../../lib/kube/ApiError.ts";
 import type { KubeObject, RoleBinding } from "../../../lib/kube/KubeObject.ts";
-import { TroubledApi } from "../../lab/TroubledApi.ts";
-import { VirtualClock } from "../../lab/VirtualClock.ts";
-import { makePod } from "../../lab/fixtures/makePod.ts";
-import { RunningProvisioner } from "../../lab/scenes/RunningProvisioner.ts";
+import { TroubledApi } from "../../../testkit/api/TroubledApi.ts";
+import { VirtualClock } from "../../../testkit/time/VirtualClock.ts";
+import { makePod } from "../../../testkit/fixtures/makePod.ts";
+import { RunningProvisioner } from "../../../testkit/programs/RunningProvisioner.ts";
 
 const minute = 60_000;
 const overloaded = new ApiError({ status: 429, reason: "TooManyRequests", message: "too many requests" });

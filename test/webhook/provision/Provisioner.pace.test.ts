@@ -3,11 +3,11 @@ import { describe, it, type TestContext } from "node:test";
 import { labels } from "../../../lib/contract/names.ts";
 import { ApiError } from "../../../lib/kube/ApiError.ts";
 import type { ConfigMap } from "../../../lib/kube/KubeObject.ts";
-import { type ApiCall, InterceptedApi, type MakeCall } from "../../lab/InterceptedApi.ts";
-import { MemoryApi } from "../../lab/memory-api/MemoryApi.ts";
-import { neverAborted } from "../../lab/neverAborted.ts";
-import { VirtualClock } from "../../lab/VirtualClock.ts";
-import { RunningProvisioner } from "../../lab/scenes/RunningProvisioner.ts";
+import { type ApiCall, InterceptedApi, type MakeCall } from "../../../testkit/api/InterceptedApi.ts";
+import { MemoryApi } from "../../../testkit/api/memory/MemoryApi.ts";
+import { neverAborted } from "../../../testkit/api/neverAborted.ts";
+import { VirtualClock } from "../../../testkit/time/VirtualClock.ts";
+import { RunningProvisioner } from "../../../testkit/programs/RunningProvisioner.ts";
 
 const call = { signal: neverAborted };
 

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
-import { useControlPlane } from "../../control-plane/useControlPlane.ts";
-import { readLimits } from "../../lab/stage/readLimits.ts";
-import { WebhookAmongNamespaces } from "../../lab/scenes/WebhookAmongNamespaces.ts";
+import { useControlPlane } from "../../../testkit/api/control-plane/useControlPlane.ts";
+import { readLimits } from "../../../testkit/programs/readLimits.ts";
+import { WebhookAmongNamespaces } from "../../../testkit/programs/WebhookAmongNamespaces.ts";
 
 const control = await useControlPlane(import.meta.url, { alone: true });
 /** `npm run test:namespaces` uses 500. */

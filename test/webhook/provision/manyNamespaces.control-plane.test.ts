@@ -4,10 +4,10 @@ import { labels } from "../../../lib/contract/names.ts";
 import { HttpKubeApi } from "../../../lib/kube/http/HttpKubeApi.ts";
 import type { ConfigMap, KubeObject } from "../../../lib/kube/KubeObject.ts";
 import { systemClock } from "../../../lib/runtime/Clock.ts";
-import { useControlPlane } from "../../control-plane/useControlPlane.ts";
-import { eventually, longPatience, patience } from "../../lab/eventually.ts";
-import { patientCall } from "../../lab/neverAborted.ts";
-import { RunningProvisioner } from "../../lab/scenes/RunningProvisioner.ts";
+import { useControlPlane } from "../../../testkit/api/control-plane/useControlPlane.ts";
+import { eventually, longPatience, patience } from "../../../testkit/time/eventually.ts";
+import { patientCall } from "../../../testkit/api/neverAborted.ts";
+import { RunningProvisioner } from "../../../testkit/programs/RunningProvisioner.ts";
 
 const control = await useControlPlane(import.meta.url);
 /** `npm run test:namespaces` uses 500. */

@@ -4,9 +4,9 @@ import { labels } from "../../../lib/contract/names.ts";
 import { HttpKubeApi } from "../../../lib/kube/http/HttpKubeApi.ts";
 import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
 import { systemClock } from "../../../lib/runtime/Clock.ts";
-import { useControlPlane } from "../../control-plane/useControlPlane.ts";
-import { eventually, longPatience } from "../../lab/eventually.ts";
-import { RunningProvisioner } from "../../lab/scenes/RunningProvisioner.ts";
+import { useControlPlane } from "../../../testkit/api/control-plane/useControlPlane.ts";
+import { eventually, longPatience } from "../../../testkit/time/eventually.ts";
+import { RunningProvisioner } from "../../../testkit/programs/RunningProvisioner.ts";
 
 const control = await useControlPlane(import.meta.url);
 

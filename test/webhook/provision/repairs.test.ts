@@ -10,9 +10,9 @@ import { planLease } from "../../../webhook/provision/plan/list/planLease.ts";
 import { planOriginal } from "../../../webhook/provision/plan/list/planOriginal.ts";
 import type { ProvisionAction } from "../../../webhook/provision/plan/ProvisionAction.ts";
 import type { ProvisionObservation } from "../../../webhook/provision/plan/ProvisionObservation.ts";
-import { makePeer } from "../../lab/fixtures/makePeer.ts";
-import { makeStored } from "../../lab/fixtures/makeStored.ts";
-import { emptyCluster, provisionSettings as settings } from "../../lab/fixtures/emptyCluster.ts";
+import { makePeer } from "../../../testkit/fixtures/makePeer.ts";
+import { makeStored } from "../../../testkit/fixtures/makeStored.ts";
+import { emptyCluster, provisionSettings as settings } from "../../../testkit/fixtures/emptyCluster.ts";
 
 function list(revision: string, epoch?: string, repeated?: string): ConfigMap {
   const { data = {}, metadata } = makeStored([makePeer(1), makePeer(2)], revision);

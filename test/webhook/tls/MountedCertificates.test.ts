@@ -7,8 +7,8 @@ import { systemClock } from "../../../lib/runtime/Clock.ts";
 import { issueAuthority, issueLeaf, type SigningPair } from "../../../webhook/tls/CertificateAuthority.ts";
 import { MountedCertificates } from "../../../webhook/tls/MountedCertificates.ts";
 import { type MountedPair, readMountedLeaf } from "../../../webhook/tls/readMountedLeaf.ts";
-import { RecordedLog } from "../../lab/RecordedLog.ts";
-import { eventually } from "../../lab/eventually.ts";
+import { RecordedLog } from "../../../testkit/programs/RecordedLog.ts";
+import { eventually } from "../../../testkit/time/eventually.ts";
 import { handshake } from "./handshake.ts";
 
 const now = Date.now();

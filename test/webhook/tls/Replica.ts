@@ -3,7 +3,7 @@ import { type Clock, systemClock } from "../../../lib/runtime/Clock.ts";
 import { systemRandom } from "../../../lib/runtime/Random.ts";
 import type { SigningPair } from "../../../webhook/tls/CertificateAuthority.ts";
 import { ServingCertificates } from "../../../webhook/tls/ServingCertificates.ts";
-import { RecordedLog } from "../../lab/RecordedLog.ts";
+import { RecordedLog } from "../../../testkit/programs/RecordedLog.ts";
 
 /** Maintains one webhook's certificates on an API server until `stop`. */
 export class Replica {

@@ -5,9 +5,9 @@ import type { KubeObject, Secret, WebhookConfiguration } from "../../../lib/kube
 import { systemClock } from "../../../lib/runtime/Clock.ts";
 import { authoritySecret } from "../../../webhook/tls/authoritySecret.ts";
 import { issueAuthority } from "../../../webhook/tls/CertificateAuthority.ts";
-import { useControlPlane } from "../../control-plane/useControlPlane.ts";
-import { eventually, patience } from "../../lab/eventually.ts";
-import { patientCall } from "../../lab/neverAborted.ts";
+import { useControlPlane } from "../../../testkit/api/control-plane/useControlPlane.ts";
+import { eventually, patience } from "../../../testkit/time/eventually.ts";
+import { patientCall } from "../../../testkit/api/neverAborted.ts";
 import { handshake } from "./handshake.ts";
 import { Replica } from "./Replica.ts";
 

@@ -6,9 +6,9 @@ import type { Clock } from "../../../lib/runtime/Clock.ts";
 import { authoritySecret, readAuthority } from "../../../webhook/tls/authoritySecret.ts";
 import { readCaBundles } from "../../../webhook/tls/CaBundles.ts";
 import { type CertificateAuthority, issueAuthority } from "../../../webhook/tls/CertificateAuthority.ts";
-import { TroubledApi } from "../../lab/TroubledApi.ts";
-import { eventually, longPatience, patience } from "../../lab/eventually.ts";
-import { VirtualClock } from "../../lab/VirtualClock.ts";
+import { TroubledApi } from "../../../testkit/api/TroubledApi.ts";
+import { eventually, longPatience, patience } from "../../../testkit/time/eventually.ts";
+import { VirtualClock } from "../../../testkit/time/VirtualClock.ts";
 import { Replica } from "./Replica.ts";
 
 const day = 86_400_000;

@@ -4,13 +4,13 @@ import type { AddressInfo } from "node:net";
 import { knownPassphrases } from "../../../lib/contract/networks.ts";
 import { renderPeers } from "../../../lib/contract/renderPeers.ts";
 import { systemClock as clock } from "../../../lib/runtime/Clock.ts";
-import { makeValidator } from "../../../test/lab/fixtures/makeValidator.ts";
-import { MountedConfigMap } from "../../../test/lab/stage/MountedConfigMap.ts";
-import { CoreModel } from "../../../test/lab/fake-core/CoreModel.ts";
-import { FakeCore } from "../../../test/lab/fake-core/FakeCore.ts";
-import { FakeNetwork } from "../../../test/lab/fake-core/FakeNetwork.ts";
-import { eventually } from "../../../test/lab/eventually.ts";
-import { fleetAddress } from "../../../test/lab/fleet/ValidatorFleet.ts";
+import { makeValidator } from "../../../testkit/fixtures/makeValidator.ts";
+import { MountedConfigMap } from "../../../testkit/cluster/MountedConfigMap.ts";
+import { CoreModel } from "../../../testkit/core/fake/CoreModel.ts";
+import { FakeCore } from "../../../testkit/core/fake/FakeCore.ts";
+import { FakeNetwork } from "../../../testkit/core/fake/FakeNetwork.ts";
+import { eventually } from "../../../testkit/time/eventually.ts";
+import { fleetAddress } from "../../../testkit/cluster/ValidatorFleet.ts";
 
 /** Has the name and address that a ValidatorFleet gives it, so that mounted list and API server agree. */
 const validator = (index: number) => makeValidator(index, { ip: fleetAddress(index, 0) });

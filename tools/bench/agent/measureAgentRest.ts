@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { freePort } from "../../../test/lab/stage/freePort.ts";
+import { freePort } from "../../../testkit/network/freePort.ts";
 import type { BenchServer } from "../server/openServer.ts";
 import { measureRest, type Rest } from "./measureRest.ts";
 import { agentProgram } from "./programs.ts";

@@ -1,4 +1,4 @@
-import { freePort } from "../../../test/lab/stage/freePort.ts";
+import { freePort } from "../../../testkit/network/freePort.ts";
 import type { Figure } from "../../report/Figure.ts";
 import type { Program } from "../measure/Program.ts";
 import type { BenchServer } from "../server/openServer.ts";

@@ -1,5 +1,5 @@
-import { loopbackOnly } from "../../../test/lab/stage/loopbackOnly.ts";
-import { readLimits } from "../../../test/lab/stage/readLimits.ts";
+import { loopbackOnly } from "../../../testkit/process/loopbackOnly.ts";
+import { readLimits } from "../../../testkit/programs/readLimits.ts";
 import { Program } from "../measure/Program.ts";
 
 interface AgentPlace {

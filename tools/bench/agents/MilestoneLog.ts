@@ -1,5 +1,5 @@
 import type { LogFields } from "../../../lib/runtime/Log.ts";
-import { RecordedLog } from "../../../test/lab/RecordedLog.ts";
+import { RecordedLog } from "../../../testkit/programs/RecordedLog.ts";
 
 /** A milestone that an agent of tools/bench/agents reports. */
 export interface Milestone {

@@ -9,8 +9,8 @@ import { keptFields } from "../../../agent/keptFields.ts";
 import { HttpKubeApi } from "../../../lib/kube/http/HttpKubeApi.ts";
 import { loadKubeConnection } from "../../../lib/kube/loadKubeConnection.ts";
 import { systemClock as clock } from "../../../lib/runtime/Clock.ts";
-import { RunningAgent } from "../../../test/lab/fleet/RunningAgent.ts";
-import { eventually } from "../../../test/lab/eventually.ts";
+import { RunningAgent } from "../../../testkit/programs/RunningAgent.ts";
+import { eventually } from "../../../testkit/time/eventually.ts";
 import { MilestoneLog } from "./MilestoneLog.ts";
 
 const { values } = parseArgs({

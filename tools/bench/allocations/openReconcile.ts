@@ -4,10 +4,10 @@ import type { ChosenPeers } from "../../../agent/apply/choose/choosePeers.ts";
 import type { CoreApi, CorePeer } from "../../../agent/core/CoreApi.ts";
 import { systemClock as clock } from "../../../lib/runtime/Clock.ts";
 import { systemRandom as random } from "../../../lib/runtime/Random.ts";
-import { makeInfo } from "../../../test/lab/fixtures/makeInfo.ts";
-import { makeValidator } from "../../../test/lab/fixtures/makeValidator.ts";
-import { RecordedApplyMetrics } from "../../../test/lab/RecordedApplyMetrics.ts";
-import { RecordedLog } from "../../../test/lab/RecordedLog.ts";
+import { makeInfo } from "../../../testkit/fixtures/makeInfo.ts";
+import { makeValidator } from "../../../testkit/fixtures/makeValidator.ts";
+import { RecordedApplyMetrics } from "../../../testkit/programs/RecordedApplyMetrics.ts";
+import { RecordedLog } from "../../../testkit/programs/RecordedLog.ts";
 
 /** Returns the check that an agent runs every 30 s in steady state, with its Core connected to all validators. */
 export function openReconcile(validators: number): () => Promise<unknown> {

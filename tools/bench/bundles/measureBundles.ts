@@ -1,6 +1,6 @@
 import { build } from "esbuild";
-import { bundleOptions } from "../../scripts/build/bundleProgram.ts";
-import { type BuiltProgram, programs } from "../../scripts/build/programs.ts";
+import { bundleOptions } from "../../build/bundleProgram.ts";
+import { type BuiltProgram, programs } from "../../build/programs.ts";
 import type { Figure } from "../../report/Figure.ts";
 
 interface BundleSize {

@@ -6,15 +6,15 @@ import { join } from "node:path";
 import { setTimeout as pass } from "node:timers/promises";
 import { knownPassphrases } from "../../../lib/contract/networks.ts";
 import { systemClock as clock } from "../../../lib/runtime/Clock.ts";
-import { RunningAgent } from "../../../test/lab/fleet/RunningAgent.ts";
-import { ValidatorFleet } from "../../../test/lab/fleet/ValidatorFleet.ts";
-import { podObject } from "../../../test/lab/fixtures/statusObservation.ts";
-import { FakeCore } from "../../../test/lab/fake-core/FakeCore.ts";
-import { FakeNetwork } from "../../../test/lab/fake-core/FakeNetwork.ts";
-import { MemoryApi } from "../../../test/lab/memory-api/MemoryApi.ts";
-import { MemoryApiServer } from "../../../test/lab/memory-api/MemoryApiServer.ts";
-import { openPeersObjects } from "../../../test/lab/memory-api/openNamespace.ts";
-import { eventually } from "../../../test/lab/eventually.ts";
+import { RunningAgent } from "../../../testkit/programs/RunningAgent.ts";
+import { ValidatorFleet } from "../../../testkit/cluster/ValidatorFleet.ts";
+import { podObject } from "../../../testkit/fixtures/statusObservation.ts";
+import { FakeCore } from "../../../testkit/core/fake/FakeCore.ts";
+import { FakeNetwork } from "../../../testkit/core/fake/FakeNetwork.ts";
+import { MemoryApi } from "../../../testkit/api/memory/MemoryApi.ts";
+import { MemoryApiServer } from "../../../testkit/api/memory/MemoryApiServer.ts";
+import { openPeersObjects } from "../../../testkit/api/memory/openNamespace.ts";
+import { eventually } from "../../../testkit/time/eventually.ts";
 import type { Figure } from "../../report/Figure.ts";
 
 /** Validators, each with an agent. */

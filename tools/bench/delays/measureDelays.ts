@@ -1,11 +1,11 @@
 import { setTimeout as pass } from "node:timers/promises";
 import type { ConfigMap } from "../../../lib/kube/KubeObject.ts";
-import { makePeer } from "../../../test/lab/fixtures/makePeer.ts";
-import { PublishingCandidate } from "../../../test/lab/scenes/PublishingCandidate.ts";
-import type { ControlPlane } from "../../../test/control-plane/useControlPlane.ts";
-import { eachCall } from "../../../test/lab/eachCall.ts";
-import { eventually, longPatience } from "../../../test/lab/eventually.ts";
-import { AgentsOnServer } from "../../../test/lab/fleet/AgentsOnServer.ts";
+import { makePeer } from "../../../testkit/fixtures/makePeer.ts";
+import { PublishingCandidate } from "../../../testkit/programs/PublishingCandidate.ts";
+import type { ControlPlane } from "../../../testkit/api/control-plane/useControlPlane.ts";
+import { eachCall } from "../../../testkit/api/eachCall.ts";
+import { eventually, longPatience } from "../../../testkit/time/eventually.ts";
+import { AgentsOnServer } from "../../../testkit/programs/AgentsOnServer.ts";
 import type { Figure } from "../../report/Figure.ts";
 import { timeOf } from "../measure/timeOf.ts";
 

@@ -1,9 +1,9 @@
 import { annotations } from "../../../lib/contract/names.ts";
-import { makePeer } from "../../../test/lab/fixtures/makePeer.ts";
-import { makeStored } from "../../../test/lab/fixtures/makeStored.ts";
-import { AttackedCluster, type Caller } from "../../../test/lab/scenes/AttackedCluster.ts";
-import type { ControlPlane } from "../../../test/control-plane/useControlPlane.ts";
-import { eventually, patience } from "../../../test/lab/eventually.ts";
+import { makePeer } from "../../../testkit/fixtures/makePeer.ts";
+import { makeStored } from "../../../testkit/fixtures/makeStored.ts";
+import { AttackedCluster, type Caller } from "../../../testkit/cluster/AttackedCluster.ts";
+import type { ControlPlane } from "../../../testkit/api/control-plane/useControlPlane.ts";
+import { eventually, patience } from "../../../testkit/time/eventually.ts";
 import type { Figure } from "../../report/Figure.ts";
 import { summarize } from "../../report/summarize.ts";
 import { timeOf } from "../measure/timeOf.ts";

@@ -1,4 +1,4 @@
-import { WebhookAmongNamespaces } from "../../../test/lab/scenes/WebhookAmongNamespaces.ts";
+import { WebhookAmongNamespaces } from "../../../testkit/programs/WebhookAmongNamespaces.ts";
 import type { Figure } from "../../report/Figure.ts";
 import { timeOf } from "../measure/timeOf.ts";
 import { onControlPlane } from "../server/onControlPlane.ts";

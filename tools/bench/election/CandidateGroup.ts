@@ -1,5 +1,5 @@
 import { setTimeout as pass } from "node:timers/promises";
-import { eventually } from "../../../test/lab/eventually.ts";
+import { eventually } from "../../../testkit/time/eventually.ts";
 import type { Program } from "../measure/Program.ts";
 import type { Contender, Candidacy } from "./Contender.ts";
 

@@ -1,7 +1,7 @@
 import { setTimeout as pass } from "node:timers/promises";
-import type { AuditLog } from "../../../test/lab/fleet/AuditLog.ts";
-import { readServerMetrics } from "../../../test/lab/fleet/ServerMetrics.ts";
-import { eventually } from "../../../test/lab/eventually.ts";
+import type { AuditLog } from "../../../testkit/api/control-plane/AuditLog.ts";
+import { readServerMetrics } from "../../../testkit/api/control-plane/ServerMetrics.ts";
+import { eventually } from "../../../testkit/time/eventually.ts";
 import type { BenchServer } from "../server/openServer.ts";
 import type { Contender } from "./Contender.ts";
 

@@ -1,4 +1,4 @@
-import { eventually } from "../../../test/lab/eventually.ts";
+import { eventually } from "../../../testkit/time/eventually.ts";
 import type { Milestone } from "../agents/MilestoneLog.ts";
 import { Program } from "../measure/Program.ts";
 

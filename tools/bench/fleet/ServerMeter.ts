@@ -1,6 +1,6 @@
-import { AuditLog } from "../../../test/lab/fleet/AuditLog.ts";
-import { readServerMetrics } from "../../../test/lab/fleet/ServerMetrics.ts";
-import { callServer } from "../../../test/control-plane/callServer.ts";
+import { AuditLog } from "../../../testkit/api/control-plane/AuditLog.ts";
+import { readServerMetrics } from "../../../testkit/api/control-plane/ServerMetrics.ts";
+import { callServer } from "../../../testkit/api/control-plane/callServer.ts";
 import type { BenchServer } from "../server/openServer.ts";
 
 /** The API server's counters at one moment. */

@@ -1,5 +1,5 @@
 import { renderPeers } from "../../../lib/contract/renderPeers.ts";
-import { makeValidator } from "../../../test/lab/fixtures/makeValidator.ts";
+import { makeValidator } from "../../../testkit/fixtures/makeValidator.ts";
 
 /** Bytes of the ConfigMap's values for validators with pods and five-character names. */
 export function documentBytes(validators: number): number {

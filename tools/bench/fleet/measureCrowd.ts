@@ -1,6 +1,6 @@
 import { setTimeout as pass } from "node:timers/promises";
-import type { ValidatorFleet } from "../../../test/lab/fleet/ValidatorFleet.ts";
-import { eventually } from "../../../test/lab/eventually.ts";
+import type { ValidatorFleet } from "../../../testkit/cluster/ValidatorFleet.ts";
+import { eventually } from "../../../testkit/time/eventually.ts";
 import type { BenchServer } from "../server/openServer.ts";
 import { AgentCrowd } from "./AgentCrowd.ts";
 import { rates, type Rates, type ServerMeter } from "./ServerMeter.ts";

@@ -1,5 +1,5 @@
 import { setTimeout as pass } from "node:timers/promises";
-import { AuditLog } from "../../../test/lab/fleet/AuditLog.ts";
+import { AuditLog } from "../../../testkit/api/control-plane/AuditLog.ts";
 import type { Figure } from "../../report/Figure.ts";
 import { type BenchServer, onServer } from "../server/openServer.ts";
 import { changeFigures, restFigures } from "./fleetFigures.ts";

@@ -1,5 +1,5 @@
 import { setTimeout as pass } from "node:timers/promises";
-import { eventually } from "../../../test/lab/eventually.ts";
+import { eventually } from "../../../testkit/time/eventually.ts";
 import { Program } from "../measure/Program.ts";
 import { rates, type Rates } from "./ServerMeter.ts";
 import type { CrowdScene } from "./measureCrowd.ts";

@@ -1,10 +1,10 @@
 import type { EventName } from "../../../lib/runtime/Log.ts";
 import { systemClock as clock } from "../../../lib/runtime/Clock.ts";
-import { RunningAgent } from "../../../test/lab/fleet/RunningAgent.ts";
-import { ValidatorFleet } from "../../../test/lab/fleet/ValidatorFleet.ts";
-import { MemoryApi } from "../../../test/lab/memory-api/MemoryApi.ts";
-import { openPeersObjects } from "../../../test/lab/memory-api/openNamespace.ts";
-import { eventually } from "../../../test/lab/eventually.ts";
+import { RunningAgent } from "../../../testkit/programs/RunningAgent.ts";
+import { ValidatorFleet } from "../../../testkit/cluster/ValidatorFleet.ts";
+import { MemoryApi } from "../../../testkit/api/memory/MemoryApi.ts";
+import { openPeersObjects } from "../../../testkit/api/memory/openNamespace.ts";
+import { eventually } from "../../../testkit/time/eventually.ts";
 
 export interface Simulated {
   /** Until the one agent had its view. */

@@ -1,7 +1,7 @@
 import { fitList } from "../../../agent/discover/plan/fitList.ts";
 import { maxListBytes } from "../../../agent/discover/plan/planPeers.ts";
 import type { Peer } from "../../../lib/contract/Peer.ts";
-import { makeValidator } from "../../../test/lab/fixtures/makeValidator.ts";
+import { makeValidator } from "../../../testkit/fixtures/makeValidator.ts";
 import type { Figure } from "../../report/Figure.ts";
 import { type AgentGrowth, measureAgentGrowth } from "./measureAgentGrowth.ts";
 import { type GrowthSettings, measureWebhookGrowth, type WebhookGrowth } from "./measureWebhookGrowth.ts";

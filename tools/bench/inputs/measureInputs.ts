@@ -1,6 +1,6 @@
 import { nameReplacer, withoutSecrets } from "../../../cli/bug-report/redact.ts";
-import { crowdedPodPlanner } from "../../../test/lab/fixtures/crowdedPodPlanner.ts";
-import { longSelectorsPlanner } from "../../../test/lab/fixtures/longSelectorsPlanner.ts";
+import { crowdedPodPlanner } from "../../../testkit/fixtures/crowdedPodPlanner.ts";
+import { longSelectorsPlanner } from "../../../testkit/fixtures/longSelectorsPlanner.ts";
 import type { Figure } from "../../report/Figure.ts";
 
 type Call = () => unknown;

@@ -1,5 +1,9 @@
 import { join } from "node:path";
-import { type BinarySet, lineProgress, prepareBinaries } from "../../../test/control-plane/binaries.ts";
+import {
+  type BinarySet,
+  lineProgress,
+  prepareBinaries,
+} from "../../../testkit/api/control-plane/binaries.ts";
 import { measureAgent } from "../agent/measureAgent.ts";
 import { measureAllocations } from "../allocations/countAllocations.ts";
 import { measureBundles } from "../bundles/measureBundles.ts";

@@ -1,9 +1,9 @@
-import type { BinarySet } from "../../../test/control-plane/binaries.ts";
+import type { BinarySet } from "../../../testkit/api/control-plane/binaries.ts";
 
 /** One program, whose modules are pinned in the folder `directory` beside this file. */
 function pinned(directory: string, name: string, expected: number, path = "."): BinarySet {
   const binaries = [{ name, package: path }];
-  const modules = [{ directory: `../../../tools/bench/peers/${directory}`, binaries, expected }];
+  const modules = [{ directory: `../../../../tools/bench/peers/${directory}`, binaries, expected }];
   return { folder: "bench", assets: false, modules };
 }
 

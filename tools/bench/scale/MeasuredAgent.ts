@@ -1,9 +1,9 @@
 import { mkdtemp, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { eventually } from "../../../test/lab/eventually.ts";
-import { freePort } from "../../../test/lab/stage/freePort.ts";
-import { kubeconfigText } from "../../../test/lab/stage/kubeconfigText.ts";
-import { TcpProxy } from "../../../test/lab/stage/TcpProxy.ts";
+import { eventually } from "../../../testkit/time/eventually.ts";
+import { freePort } from "../../../testkit/network/freePort.ts";
+import { kubeconfigText } from "../../../testkit/api/kubeconfigText.ts";
+import { TcpProxy } from "../../../testkit/network/TcpProxy.ts";
 import { agentProgram } from "../agent/programs.ts";
 import { SwapScene } from "../agent/SwapScene.ts";
 import type { Program } from "../measure/Program.ts";

@@ -1,11 +1,11 @@
 import { Readable } from "node:stream";
 import { setTimeout as pass } from "node:timers/promises";
 import type { ClusterPod, KubeObject } from "../../../lib/kube/KubeObject.ts";
-import { objects } from "../../../test/lab/fixtures/objects.ts";
-import { fleetAddress } from "../../../test/lab/fleet/ValidatorFleet.ts";
-import { neverAborted } from "../../../test/lab/neverAborted.ts";
-import { slicesOfService } from "../../../test/lab/slicesOfService.ts";
-import { emptyCluster, provisionSettings } from "../../../test/lab/fixtures/emptyCluster.ts";
+import { objects } from "../../../testkit/fixtures/objects.ts";
+import { fleetAddress } from "../../../testkit/cluster/ValidatorFleet.ts";
+import { neverAborted } from "../../../testkit/api/neverAborted.ts";
+import { slicesOfService } from "../../../testkit/cluster/slicesOfService.ts";
+import { emptyCluster, provisionSettings } from "../../../testkit/fixtures/emptyCluster.ts";
 import { planServices } from "../../../webhook/provision/plan/planServices.ts";
 import type { Figure } from "../../report/Figure.ts";
 import { type BenchServer, onServer } from "../server/openServer.ts";

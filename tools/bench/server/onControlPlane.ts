@@ -1,11 +1,11 @@
-import { startControlPlane } from "../../../test/control-plane/startControlPlane.ts";
+import { startControlPlane } from "../../../testkit/api/control-plane/startControlPlane.ts";
 import {
   type ControlPlane,
   openControlPlane,
   readMinorVersion,
-} from "../../../test/control-plane/useControlPlane.ts";
+} from "../../../testkit/api/control-plane/useControlPlane.ts";
 
-/** Runs `measure` on a new, empty kube-apiserver, so that it can use the scenes in test/lab. */
+/** Runs `measure` on a new, empty kube-apiserver, so that it can use the test kit. */
 export async function onControlPlane<T>(
   binaries: string,
   measure: (control: ControlPlane) => Promise<T>,

@@ -1,14 +1,14 @@
 import { HttpKubeApi } from "../../../lib/kube/http/HttpKubeApi.ts";
 import type { KubeApi } from "../../../lib/kube/KubeApi.ts";
 import { systemClock } from "../../../lib/runtime/Clock.ts";
-import { openPeersObjects } from "../../../test/lab/memory-api/openNamespace.ts";
-import { tokenConnection } from "../../../test/lab/tokenConnection.ts";
-import { ValidatorFleet } from "../../../test/lab/fleet/ValidatorFleet.ts";
+import { openPeersObjects } from "../../../testkit/api/memory/openNamespace.ts";
+import { tokenConnection } from "../../../testkit/api/tokenConnection.ts";
+import { ValidatorFleet } from "../../../testkit/cluster/ValidatorFleet.ts";
 import {
   type ControlPlaneOptions,
   type RunningControlPlane,
   startControlPlane,
-} from "../../../test/control-plane/startControlPlane.ts";
+} from "../../../testkit/api/control-plane/startControlPlane.ts";
 
 export interface BenchServer extends RunningControlPlane {
   readonly port: number;

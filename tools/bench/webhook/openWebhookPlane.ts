@@ -1,6 +1,6 @@
 import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
-import { startControlPlane } from "../../../test/control-plane/startControlPlane.ts";
-import { type Plane, RealPlane } from "../../../test/lab/stage/planes.ts";
+import { startControlPlane } from "../../../testkit/api/control-plane/startControlPlane.ts";
+import { type Plane, RealPlane } from "../../../testkit/cluster/planes.ts";
 
 /** The CRD for the state of pepr's admission controller, which waits for it before serving requests. */
 const peprStore = {

@@ -1,7 +1,7 @@
 import type { WebhookConfiguration } from "../../../lib/kube/KubeObject.ts";
-import type { Plane } from "../../../test/lab/stage/planes.ts";
-import { prepareWebhook } from "../../../test/lab/stage/WebhookReplica.ts";
-import { readWebhookImage } from "../../../test/lab/stage/readLimits.ts";
+import type { Plane } from "../../../testkit/cluster/planes.ts";
+import { prepareWebhook } from "../../../testkit/programs/WebhookReplica.ts";
+import { readWebhookImage } from "../../../testkit/programs/readLimits.ts";
 import { Program } from "../measure/Program.ts";
 import type { Contender } from "./Contender.ts";
 

@@ -1,7 +1,7 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { freePort } from "../../../test/lab/stage/freePort.ts";
-import { readWebhookImage } from "../../../test/lab/stage/readLimits.ts";
+import { freePort } from "../../../testkit/network/freePort.ts";
+import { readWebhookImage } from "../../../testkit/programs/readLimits.ts";
 import { issueAuthority, issueLeaf } from "../../../webhook/tls/CertificateAuthority.ts";
 import { Program } from "../measure/Program.ts";
 import type { Contender } from "./Contender.ts";

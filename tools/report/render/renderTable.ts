@@ -1,4 +1,4 @@
-import { markdownTable } from "../../../test/lab/markdownTable.ts";
+import { markdownTable } from "./markdownTable.ts";
 import type { Figure } from "../Figure.ts";
 import { summarize } from "../summarize.ts";
 import { digits } from "./digits.ts";

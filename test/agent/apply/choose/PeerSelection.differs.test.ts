@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { makeExternal } from "../../../lab/fixtures/makeExternal.ts";
-import { makeValidator } from "../../../lab/fixtures/makeValidator.ts";
+import { makeExternal } from "../../../../testkit/fixtures/makeExternal.ts";
+import { makeValidator } from "../../../../testkit/fixtures/makeValidator.ts";
 import { SelectionScene } from "../SelectionScene.ts";
 
 const two = [makeValidator(1), makeValidator(2)];

@@ -2,9 +2,9 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { compareLists } from "../../../../agent/apply/choose/compareLists.ts";
 import type { Peer } from "../../../../lib/contract/Peer.ts";
-import { makeDocument } from "../../../lab/fixtures/makeDocument.ts";
-import { makeExternal } from "../../../lab/fixtures/makeExternal.ts";
-import { makeValidator } from "../../../lab/fixtures/makeValidator.ts";
+import { makeDocument } from "../../../../testkit/fixtures/makeDocument.ts";
+import { makeExternal } from "../../../../testkit/fixtures/makeExternal.ts";
+import { makeValidator } from "../../../../testkit/fixtures/makeValidator.ts";
 import { SelectionScene } from "../SelectionScene.ts";
 
 function makeMany(from: number, count: number): readonly Peer[] {

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { StaticPeers } from "../../../../agent/apply/choose/StaticPeers.ts";
-import { makeExternal } from "../../../lab/fixtures/makeExternal.ts";
-import { makeValidator } from "../../../lab/fixtures/makeValidator.ts";
+import { makeExternal } from "../../../../testkit/fixtures/makeExternal.ts";
+import { makeValidator } from "../../../../testkit/fixtures/makeValidator.ts";
 
 const [first, second] = [makeExternal(1), makeExternal(2)];
 const own = new StaticPeers([first, second]);

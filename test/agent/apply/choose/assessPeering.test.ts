@@ -8,8 +8,8 @@ import {
 import { coreFailure } from "../../../../agent/core/readAnswer.ts";
 import type { CoreInfo } from "../../../../lib/contract/status/AgentStatus.ts";
 import type { AnyPeer, Peer } from "../../../../lib/contract/Peer.ts";
-import { makeInfo } from "../../../lab/fixtures/makeInfo.ts";
-import { makeValidator } from "../../../lab/fixtures/makeValidator.ts";
+import { makeInfo } from "../../../../testkit/fixtures/makeInfo.ts";
+import { makeValidator } from "../../../../testkit/fixtures/makeValidator.ts";
 
 const settings = {
   pod: { namespace: "validators", name: "v1-0", uid: "", ip: "10.0.0.1" },

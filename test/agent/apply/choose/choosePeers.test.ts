@@ -9,8 +9,8 @@ import type {
 } from "../../../../agent/apply/choose/choosePeers.ts";
 import type { MountedDocument } from "../../../../agent/files/MountedList.ts";
 import type { Peer } from "../../../../lib/contract/Peer.ts";
-import { makeDocument } from "../../../lab/fixtures/makeDocument.ts";
-import { makeValidator } from "../../../lab/fixtures/makeValidator.ts";
+import { makeDocument } from "../../../../testkit/fixtures/makeDocument.ts";
+import { makeValidator } from "../../../../testkit/fixtures/makeValidator.ts";
 
 const [own, two, three] = [makeValidator(1), makeValidator(2), makeValidator(3)];
 

@@ -3,8 +3,8 @@ import { describe, it } from "node:test";
 import { decideOwnNetwork } from "../../../../agent/apply/choose/ownNetwork.ts";
 import { networkOf } from "../../../../lib/contract/networks.ts";
 import type { Peer } from "../../../../lib/contract/Peer.ts";
-import { makeExternal } from "../../../lab/fixtures/makeExternal.ts";
-import { makeValidator } from "../../../lab/fixtures/makeValidator.ts";
+import { makeExternal } from "../../../../testkit/fixtures/makeExternal.ts";
+import { makeValidator } from "../../../../testkit/fixtures/makeValidator.ts";
 
 const self = { namespace: "validators", pod: "v1-0", ip: "10.0.0.1", peerPort: 11_625 };
 const others = [makeValidator(2), makeValidator(3)];

@@ -4,8 +4,8 @@ import * as fc from "fast-check";
 import { type Membership, peersOfNetwork } from "../../../../agent/apply/choose/peersOfNetwork.ts";
 import { networkOf } from "../../../../lib/contract/networks.ts";
 import type { AnyPeer, Peer } from "../../../../lib/contract/Peer.ts";
-import { makeExternal } from "../../../lab/fixtures/makeExternal.ts";
-import { makeValidator } from "../../../lab/fixtures/makeValidator.ts";
+import { makeExternal } from "../../../../testkit/fixtures/makeExternal.ts";
+import { makeValidator } from "../../../../testkit/fixtures/makeValidator.ts";
 
 const passphrase = "Test SDF Network ; September 2015";
 

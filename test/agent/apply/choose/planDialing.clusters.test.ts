@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { it } from "node:test";
 import type { Peer } from "../../../../lib/contract/Peer.ts";
 import { planGraph } from "../DialGraph.ts";
-import { makeValidator } from "../../../lab/fixtures/makeValidator.ts";
+import { makeValidator } from "../../../../testkit/fixtures/makeValidator.ts";
 
 function formOneNetwork(foreign: Partial<Peer>): void {
   const clusters = Array.from({ length: 200 }, (_, index) => Math.floor(index / 20));

@@ -3,10 +3,10 @@ import { describe, it } from "node:test";
 import * as fc from "fast-check";
 import { planDialing } from "../../../../agent/apply/choose/planDialing.ts";
 import type { AnyPeer, Peer } from "../../../../lib/contract/Peer.ts";
-import { SeededRandom } from "../../../lab/simulated/SeededRandom.ts";
+import { SeededRandom } from "../../../../testkit/time/SeededRandom.ts";
 import { planGraph } from "../DialGraph.ts";
-import { makeExternal } from "../../../lab/fixtures/makeExternal.ts";
-import { makeValidator } from "../../../lab/fixtures/makeValidator.ts";
+import { makeExternal } from "../../../../testkit/fixtures/makeExternal.ts";
+import { makeValidator } from "../../../../testkit/fixtures/makeValidator.ts";
 
 /** The agent's default. */
 const maxDialed = 8;

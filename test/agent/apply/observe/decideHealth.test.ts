@@ -6,7 +6,7 @@ import type { Health } from "../../../../agent/apply/observe/decideHealth.ts";
 import type { CoreFailure } from "../../../../agent/core/CoreApi.ts";
 import { coreFailure } from "../../../../agent/core/readAnswer.ts";
 import type { CoreInfo } from "../../../../lib/contract/status/AgentStatus.ts";
-import { makeInfo } from "../../../lab/fixtures/makeInfo.ts";
+import { makeInfo } from "../../../../testkit/fixtures/makeInfo.ts";
 
 const testnet = { network: "testnet", passphrase: "Test SDF Network ; September 2015" };
 const lab = { network: "lab", passphrase: undefined };

@@ -3,7 +3,7 @@ import { describe, it } from "node:test";
 import { type DelayInput, decideDelay } from "../../../../agent/apply/plan/decideDelay.ts";
 import type { PeerStatus } from "../../../../lib/contract/status/AgentStatus.ts";
 import type { PeerState } from "../../../../lib/contract/status/statusCodes.ts";
-import { makeValidator } from "../../../lab/fixtures/makeValidator.ts";
+import { makeValidator } from "../../../../testkit/fixtures/makeValidator.ts";
 
 const nothing = { do: "nothing", dueIn: Infinity } as const;
 

@@ -4,7 +4,7 @@ import * as fc from "fast-check";
 import type { DialRecord, ReloadRecord } from "../../../../agent/apply/history/CoreAttempts.ts";
 import { decideStep, type Step, type StepInput } from "../../../../agent/apply/plan/decideStep.ts";
 import type { DialAddress } from "../../../../agent/apply/plan/DialAddress.ts";
-import { makeValidator } from "../../../lab/fixtures/makeValidator.ts";
+import { makeValidator } from "../../../../testkit/fixtures/makeValidator.ts";
 
 const now = 100_000;
 

@@ -3,7 +3,7 @@ import { describe, it } from "node:test";
 import { describePeers } from "../../../../agent/apply/report/describePeers.ts";
 import type { PeerTarget } from "../../../../agent/apply/identify/PeerTarget.ts";
 import type { CorePeer } from "../../../../agent/core/CoreApi.ts";
-import { makeValidator } from "../../../lab/fixtures/makeValidator.ts";
+import { makeValidator } from "../../../../testkit/fixtures/makeValidator.ts";
 
 const peer = makeValidator(2);
 const now = 100_000;

@@ -3,7 +3,7 @@ import { describe, it } from "node:test";
 import type { PeerTarget } from "../../../../agent/apply/identify/PeerTarget.ts";
 import { limitTenants } from "../../../../agent/apply/slots/limitTargets.ts";
 import type { FormerDial } from "../../../../agent/apply/slots/history/TenantDials.ts";
-import { makeValidator } from "../../../lab/fixtures/makeValidator.ts";
+import { makeValidator } from "../../../../testkit/fixtures/makeValidator.ts";
 
 function missing(index: number, namespace: string): PeerTarget {
   const peer = makeValidator(index, { namespace });

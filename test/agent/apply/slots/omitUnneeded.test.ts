@@ -3,7 +3,7 @@ import { describe, it } from "node:test";
 import type { PeerTarget } from "../../../../agent/apply/identify/PeerTarget.ts";
 import { omitUnneeded } from "../../../../agent/apply/slots/limitTargets.ts";
 import type { CorePeer } from "../../../../agent/core/CoreApi.ts";
-import { makeValidator } from "../../../lab/fixtures/makeValidator.ts";
+import { makeValidator } from "../../../../testkit/fixtures/makeValidator.ts";
 
 function target(index: number, differing: Partial<PeerTarget> = {}): PeerTarget {
   const peer = makeValidator(index);

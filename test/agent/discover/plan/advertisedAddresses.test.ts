@@ -7,8 +7,8 @@ import { readStellarNode } from "../../../../agent/discover/read/readStellarNode
 import type { PeerView } from "../../../../agent/PeerView.ts";
 import { isNamed } from "../../../../lib/contract/Peer.ts";
 import { staticPeers } from "../../../../lib/contract/settings/staticPeers.ts";
-import { objects } from "../../../lab/fixtures/objects.ts";
-import { viewOf } from "../../../lab/fixtures/viewOf.ts";
+import { objects } from "../../../../testkit/fixtures/objects.ts";
+import { viewOf } from "../../../../testkit/fixtures/viewOf.ts";
 
 const { balancer, endpoint, node, slice } = objects;
 

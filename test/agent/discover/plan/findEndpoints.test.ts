@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { findEndpoints } from "../../../../agent/discover/plan/findEndpoints.ts";
 import { readEndpointSlice } from "../../../../agent/discover/read/readEndpointSlice.ts";
-import { objects } from "../../../lab/fixtures/objects.ts";
-import type { SliceShape } from "../../../lab/fixtures/objects.ts";
+import { objects } from "../../../../testkit/fixtures/objects.ts";
+import type { SliceShape } from "../../../../testkit/fixtures/objects.ts";
 
 const { endpoint } = objects;
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { objects } from "../../../lab/fixtures/objects.ts";
-import { viewOf } from "../../../lab/fixtures/viewOf.ts";
+import { objects } from "../../../../testkit/fixtures/objects.ts";
+import { viewOf } from "../../../../testkit/fixtures/viewOf.ts";
 
 const { endpoint, node, slice } = objects;
 

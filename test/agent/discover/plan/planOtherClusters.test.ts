@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { objects } from "../../../lab/fixtures/objects.ts";
+import { objects } from "../../../../testkit/fixtures/objects.ts";
 import { planDialing } from "../../../../agent/apply/choose/planDialing.ts";
 import { parsePeerDocument } from "../../../../lib/contract/parsePeerDocument.ts";
 import { renderPeers } from "../../../../lib/contract/renderPeers.ts";
-import { viewOf } from "../../../lab/fixtures/viewOf.ts";
+import { viewOf } from "../../../../testkit/fixtures/viewOf.ts";
 
 const { endpoint, node, slice } = objects;
 

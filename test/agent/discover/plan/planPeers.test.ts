@@ -3,8 +3,8 @@ import { describe, it } from "node:test";
 import { isNamed, type Peer } from "../../../../lib/contract/Peer.ts";
 import { renderPeers } from "../../../../lib/contract/renderPeers.ts";
 import { staticPeers } from "../../../../lib/contract/settings/staticPeers.ts";
-import { objects } from "../../../lab/fixtures/objects.ts";
-import { viewOf } from "../../../lab/fixtures/viewOf.ts";
+import { objects } from "../../../../testkit/fixtures/objects.ts";
+import { viewOf } from "../../../../testkit/fixtures/viewOf.ts";
 
 const { node, slice, endpoint } = objects;
 

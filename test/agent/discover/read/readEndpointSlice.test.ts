@@ -6,7 +6,7 @@ import {
   readEndpointSlice,
   type Written,
 } from "../../../../agent/discover/read/readEndpointSlice.ts";
-import { objects } from "../../../lab/fixtures/objects.ts";
+import { objects } from "../../../../testkit/fixtures/objects.ts";
 
 function written(resourceVersion?: string, creationTimestamp?: string): Written {
   return { resourceVersion, creationTimestamp };

@@ -4,7 +4,7 @@ import * as fc from "fast-check";
 import { keptFields } from "../../../../agent/keptFields.ts";
 import { keepFields } from "../../../../lib/kube/keepFields.ts";
 import { readLoadBalancer } from "../../../../agent/discover/read/readLoadBalancer.ts";
-import { objects } from "../../../lab/fixtures/objects.ts";
+import { objects } from "../../../../testkit/fixtures/objects.ts";
 
 function read(ingress: readonly unknown[]): string | undefined {
   const found = readLoadBalancer(objects.balancer("a", { port: 21_625, ingress }));

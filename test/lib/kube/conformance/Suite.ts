@@ -8,7 +8,7 @@ import type {
 } from "../../../../lib/kube/KubeApi.ts";
 import type { KubeObject } from "../../../../lib/kube/KubeObject.ts";
 import type { ConformanceTarget } from "./ConformanceTarget.ts";
-import { neverAborted } from "../../../lab/neverAborted.ts";
+import { neverAborted } from "../../../../testkit/api/neverAborted.ts";
 
 export interface ConfigMap extends KubeObject {
   readonly data?: Readonly<Record<string, string>>;

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
 import type { KubeObject } from "../../../../lib/kube/KubeObject.ts";
-import { eventually, patience } from "../../../lab/eventually.ts";
+import { eventually, patience } from "../../../../testkit/time/eventually.ts";
 import { failure } from "./failure.ts";
 import { FakeWebhook, type ReviewRequest } from "./FakeWebhook.ts";
 import type { Suite } from "./Suite.ts";

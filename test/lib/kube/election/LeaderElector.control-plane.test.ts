@@ -6,12 +6,12 @@ import type { Lease, LeaseSpec } from "../../../../lib/kube/election/Lease.ts";
 import { HttpKubeApi } from "../../../../lib/kube/http/HttpKubeApi.ts";
 import type { KubeApi } from "../../../../lib/kube/KubeApi.ts";
 import { systemClock as clock } from "../../../../lib/runtime/Clock.ts";
-import { useControlPlane } from "../../../control-plane/useControlPlane.ts";
-import { eventually, longPatience, patience } from "../../../lab/eventually.ts";
-import { neverAborted } from "../../../lab/neverAborted.ts";
-import { Candidate } from "../../../lab/scenes/Candidate.ts";
+import { useControlPlane } from "../../../../testkit/api/control-plane/useControlPlane.ts";
+import { eventually, longPatience, patience } from "../../../../testkit/time/eventually.ts";
+import { neverAborted } from "../../../../testkit/api/neverAborted.ts";
+import { Candidate } from "../../../../testkit/programs/Candidate.ts";
 import { quickTiming } from "./quickTiming.ts";
-import { FaultyProxy } from "../../../lab/servers/FaultyProxy.ts";
+import { FaultyProxy } from "../../../../testkit/network/FaultyProxy.ts";
 
 const control = await useControlPlane(import.meta.url);
 const apiVersion = "coordination.k8s.io/v1";

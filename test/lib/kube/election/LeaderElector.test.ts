@@ -4,11 +4,11 @@ import { ApiError } from "../../../../lib/kube/ApiError.ts";
 import type { Lease, LeaseSpec } from "../../../../lib/kube/election/Lease.ts";
 import { StepDownError } from "../../../../lib/kube/election/StepDownError.ts";
 import { Heartbeat } from "../../../../lib/runtime/Heartbeat.ts";
-import { peersObjects } from "../../../lab/peersObjects.ts";
-import { TroubledApi } from "../../../lab/TroubledApi.ts";
-import { VirtualClock } from "../../../lab/VirtualClock.ts";
-import { Candidate } from "../../../lab/scenes/Candidate.ts";
-import type { CandidateOptions } from "../../../lab/scenes/Candidate.ts";
+import { peersObjects } from "../../../../testkit/api/peersObjects.ts";
+import { TroubledApi } from "../../../../testkit/api/TroubledApi.ts";
+import { VirtualClock } from "../../../../testkit/time/VirtualClock.ts";
+import { Candidate } from "../../../../testkit/programs/Candidate.ts";
+import type { CandidateOptions } from "../../../../testkit/programs/Candidate.ts";
 
 const hour = 3_600_000;
 let clock = new VirtualClock();

@@ -5,7 +5,7 @@
 import { HttpKubeApi } from "../../../../lib/kube/http/HttpKubeApi.ts";
 import { loadKubeConnection } from "../../../../lib/kube/loadKubeConnection.ts";
 import { systemClock as clock } from "../../../../lib/runtime/Clock.ts";
-import { Candidate } from "../../../lab/scenes/Candidate.ts";
+import { Candidate } from "../../../../testkit/programs/Candidate.ts";
 
 const [namespace = "", identity = ""] = process.argv.slice(2);
 const connection = loadKubeConnection({ clock, kubeconfig: process.env["KUBECONFIG"] });

@@ -9,8 +9,8 @@ import { KubeTransport } from "../../../../lib/kube/http/KubeTransport.ts";
 import type { TlsMaterial } from "../../../../lib/kube/KubeConnection.ts";
 import { systemClock } from "../../../../lib/runtime/Clock.ts";
 import { issueAuthority, issueLeaf } from "../../../../webhook/tls/CertificateAuthority.ts";
-import { eventually, patience } from "../../../lab/eventually.ts";
-import { VirtualClock } from "../../../lab/VirtualClock.ts";
+import { eventually, patience } from "../../../../testkit/time/eventually.ts";
+import { VirtualClock } from "../../../../testkit/time/VirtualClock.ts";
 
 /** A server factory for each protocol. node:http2 servers are compatible with the node:https API. */
 const protocols = {

@@ -6,12 +6,12 @@ import type { DroppedObject } from "../../../../lib/kube/ObjectFilter.ts";
 import { type KeptFields, keptMetadata } from "../../../../lib/kube/keepFields.ts";
 import { Reflector } from "../../../../lib/kube/reflector/Reflector.ts";
 import { systemClock } from "../../../../lib/runtime/Clock.ts";
-import { MemoryApi } from "../../../lab/memory-api/MemoryApi.ts";
-import { MemoryApiServer } from "../../../lab/memory-api/MemoryApiServer.ts";
-import { openNamespace } from "../../../lab/memory-api/openNamespace.ts";
-import { eventually, longPatience } from "../../../lab/eventually.ts";
-import { neverAborted } from "../../../lab/neverAborted.ts";
-import { VirtualClock } from "../../../lab/VirtualClock.ts";
+import { MemoryApi } from "../../../../testkit/api/memory/MemoryApi.ts";
+import { MemoryApiServer } from "../../../../testkit/api/memory/MemoryApiServer.ts";
+import { openNamespace } from "../../../../testkit/api/memory/openNamespace.ts";
+import { eventually, longPatience } from "../../../../testkit/time/eventually.ts";
+import { neverAborted } from "../../../../testkit/api/neverAborted.ts";
+import { VirtualClock } from "../../../../testkit/time/VirtualClock.ts";
 
 interface StellarNode extends KubeObject {
   readonly spec?: Readonly<Record<string, unknown>>;

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { Freshness } from "../../../../lib/kube/reflector/Freshness.ts";
-import { VirtualClock } from "../../../lab/VirtualClock.ts";
+import { VirtualClock } from "../../../../testkit/time/VirtualClock.ts";
 
 const maxAge = 30_000;
 

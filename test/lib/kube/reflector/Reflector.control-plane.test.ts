@@ -4,11 +4,11 @@ import { HttpKubeApi } from "../../../../lib/kube/http/HttpKubeApi.ts";
 import type { KubeObject } from "../../../../lib/kube/KubeObject.ts";
 import { Reflector } from "../../../../lib/kube/reflector/Reflector.ts";
 import { systemClock } from "../../../../lib/runtime/Clock.ts";
-import { useControlPlane } from "../../../control-plane/useControlPlane.ts";
-import { eventually, longPatience, patience } from "../../../lab/eventually.ts";
-import { neverAborted } from "../../../lab/neverAborted.ts";
-import { FaultyProxy } from "../../../lab/servers/FaultyProxy.ts";
-import type { Fault } from "../../../lab/servers/FaultyProxy.ts";
+import { useControlPlane } from "../../../../testkit/api/control-plane/useControlPlane.ts";
+import { eventually, longPatience, patience } from "../../../../testkit/time/eventually.ts";
+import { neverAborted } from "../../../../testkit/api/neverAborted.ts";
+import { FaultyProxy } from "../../../../testkit/network/FaultyProxy.ts";
+import type { Fault } from "../../../../testkit/network/FaultyProxy.ts";
 
 const control = await useControlPlane(import.meta.url);
 let scenes = 0;

@@ -6,7 +6,7 @@ import type { WatchEnd } from "../../../../lib/kube/KubeApi.ts";
 import type { KubeObject } from "../../../../lib/kube/KubeObject.ts";
 import { Reflector, type ReflectorOptions } from "../../../../lib/kube/reflector/Reflector.ts";
 import { Heartbeat } from "../../../../lib/runtime/Heartbeat.ts";
-import { VirtualClock } from "../../../lab/VirtualClock.ts";
+import { VirtualClock } from "../../../../testkit/time/VirtualClock.ts";
 import { ScriptedApi } from "../ScriptedApi.ts";
 
 const collection = { apiVersion: "v1", kind: "ConfigMap" };

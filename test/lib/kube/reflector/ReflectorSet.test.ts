@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
 import { ReflectorSet } from "../../../../lib/kube/reflector/ReflectorSet.ts";
-import { TroubledApi } from "../../../lab/TroubledApi.ts";
-import { VirtualClock } from "../../../lab/VirtualClock.ts";
+import { TroubledApi } from "../../../../testkit/api/TroubledApi.ts";
+import { VirtualClock } from "../../../../testkit/time/VirtualClock.ts";
 
 const collection = { apiVersion: "v1", kind: "Namespace" };
 

@@ -8,9 +8,9 @@ import { HttpKubeApi } from "../../../../lib/kube/http/HttpKubeApi.ts";
 import { loadKubeConnection } from "../../../../lib/kube/loadKubeConnection.ts";
 import { systemClock as clock } from "../../../../lib/runtime/Clock.ts";
 import { readLink } from "../../../../webhook/provision/links/readLink.ts";
-import { ConnectProxy } from "../../../lab/servers/ConnectProxy.ts";
-import { RecordedTerminal } from "../../../lab/RecordedTerminal.ts";
-import { type ClusterForm, clusterForms, TrustServer } from "../../../lab/servers/TrustServer.ts";
+import { ConnectProxy } from "../../../../testkit/network/ConnectProxy.ts";
+import { RecordedTerminal } from "../../../../testkit/programs/RecordedTerminal.ts";
+import { type ClusterForm, clusterForms, TrustServer } from "../../../../testkit/network/TrustServer.ts";
 
 const { signal } = new AbortController();
 const directory = await mkdtemp(join(tmpdir(), "trust-"));

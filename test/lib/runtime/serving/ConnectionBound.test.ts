@@ -4,7 +4,7 @@ import { createServer, type Server } from "node:http";
 import { connect, type AddressInfo, type Socket } from "node:net";
 import { afterEach, beforeEach, describe, it } from "node:test";
 import { ConnectionBound } from "../../../../lib/runtime/serving/ConnectionBound.ts";
-import { eventually, patience } from "../../../lab/eventually.ts";
+import { eventually, patience } from "../../../../testkit/time/eventually.ts";
 
 describe("a limit on connections", () => {
   let server: Server;

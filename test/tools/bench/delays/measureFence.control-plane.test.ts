@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { it } from "node:test";
 import { measureFence } from "../../../../tools/bench/delays/measureFence.ts";
 import { renderTable } from "../../../../tools/report/render/renderTable.ts";
-import { useControlPlane } from "../../../control-plane/useControlPlane.ts";
+import { useControlPlane } from "../../../../testkit/api/control-plane/useControlPlane.ts";
 
 const control = await useControlPlane(import.meta.url);
 /** Writes of each kind, with and without the fence. `npm run test:fence` uses more. */

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { it } from "node:test";
 import { CandidateGroup } from "../../../../tools/bench/election/CandidateGroup.ts";
 import { contenders } from "../../../../tools/bench/election/Contender.ts";
-import { useControlPlane } from "../../../control-plane/useControlPlane.ts";
+import { useControlPlane } from "../../../../testkit/api/control-plane/useControlPlane.ts";
 
 const control = await useControlPlane(import.meta.url);
 

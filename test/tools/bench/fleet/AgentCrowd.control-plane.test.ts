@@ -3,10 +3,10 @@ import { it } from "node:test";
 import { AgentCrowd } from "../../../../tools/bench/fleet/AgentCrowd.ts";
 import { ServerMeter } from "../../../../tools/bench/fleet/ServerMeter.ts";
 import { openServer } from "../../../../tools/bench/server/openServer.ts";
-import { AuditLog } from "../../../lab/fleet/AuditLog.ts";
-import { findBinaries } from "../../../control-plane/binaries.ts";
-import { useControlPlane } from "../../../control-plane/useControlPlane.ts";
-import { eventually, longPatience } from "../../../lab/eventually.ts";
+import { AuditLog } from "../../../../testkit/api/control-plane/AuditLog.ts";
+import { findBinaries } from "../../../../testkit/api/control-plane/binaries.ts";
+import { useControlPlane } from "../../../../testkit/api/control-plane/useControlPlane.ts";
+import { eventually, longPatience } from "../../../../testkit/time/eventually.ts";
 
 const control = await useControlPlane(import.meta.url);
 

@@ -3,7 +3,7 @@ import { it } from "node:test";
 import { findMost } from "../../../../tools/bench/growth/measureGrowth.ts";
 import { maxListBytes } from "../../../../agent/discover/plan/planPeers.ts";
 import { renderPeers } from "../../../../lib/contract/renderPeers.ts";
-import { makeValidator } from "../../../lab/fixtures/makeValidator.ts";
+import { makeValidator } from "../../../../testkit/fixtures/makeValidator.ts";
 
 function bytes(count: number): number {
   const peers = Array.from({ length: count }, (_, index) => makeValidator(index + 1));

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
 import { clientGo, configReloader, controllerRuntime } from "../../../../tools/bench/peers/binaries.ts";
-import { binaryCache } from "../../../control-plane/binaries.ts";
+import { binaryCache } from "../../../../testkit/api/control-plane/binaries.ts";
 
 it("finds the pinned modules of every program that the bench builds", async () => {
   for (const set of [clientGo, configReloader, controllerRuntime])

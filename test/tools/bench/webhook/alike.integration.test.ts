@@ -14,9 +14,9 @@ import {
 } from "../../../../tools/bench/webhook/peerContenders.ts";
 import { buildResponse } from "../../../../webhook/admission/admissionReview.ts";
 import { planInjection } from "../../../../webhook/inject/planInjection.ts";
-import { lineProgress, prepareBinaries } from "../../../control-plane/binaries.ts";
-import { kubeconfigText } from "../../../lab/stage/kubeconfigText.ts";
-import { injectionContext } from "../../../lab/fixtures/injectionContext.ts";
+import { lineProgress, prepareBinaries } from "../../../../testkit/api/control-plane/binaries.ts";
+import { kubeconfigText } from "../../../../testkit/api/kubeconfigText.ts";
+import { injectionContext } from "../../../../testkit/fixtures/injectionContext.ts";
 
 const folder = await prepareBinaries(process.env, lineProgress(console.log), controllerRuntime);
 

@@ -4,8 +4,8 @@ import { readLimitRange } from "../../../../webhook/inject/resources/LimitRange.
 import type { Pod } from "../../../../webhook/inject/Pod.ts";
 import { planResources } from "../../../../webhook/inject/resources/planResources.ts";
 import { readResourceQuota } from "../../../../webhook/inject/resources/ResourceQuota.ts";
-import { injectionContext } from "../../../lab/fixtures/injectionContext.ts";
-import { crowdedPodPlanner } from "../../../lab/fixtures/crowdedPodPlanner.ts";
+import { injectionContext } from "../../../../testkit/fixtures/injectionContext.ts";
+import { crowdedPodPlanner } from "../../../../testkit/fixtures/crowdedPodPlanner.ts";
 
 const core = { requests: { cpu: "500m", memory: "1Gi" }, limits: { cpu: "1", memory: "2Gi" } };
 const equal = { limits: { cpu: "1", memory: "2Gi" } };

@@ -3,8 +3,8 @@ import { afterEach, beforeEach, describe, it } from "node:test";
 import type { Peer } from "../../../../lib/contract/Peer.ts";
 import { ApiError } from "../../../../lib/kube/ApiError.ts";
 import type { KubeApi } from "../../../../lib/kube/KubeApi.ts";
-import { makePeer } from "../../../lab/fixtures/makePeer.ts";
-import { LinkedScene, type LinkedSceneCluster } from "../../../lab/scenes/LinkedScene.ts";
+import { makePeer } from "../../../../testkit/fixtures/makePeer.ts";
+import { LinkedScene, type LinkedSceneCluster } from "../../../../testkit/programs/LinkedScene.ts";
 
 const external = (index: number, differing: Partial<Peer> = {}): Peer => ({
   ...makePeer(index),

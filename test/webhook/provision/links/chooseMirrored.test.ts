@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
 import { chooseMirrored } from "../../../../webhook/provision/links/chooseMirrored.ts";
-import { makePeer } from "../../../lab/fixtures/makePeer.ts";
+import { makePeer } from "../../../../testkit/fixtures/makePeer.ts";
 
 it("takes at most 500 validators of one cluster, and an address once", () => {
   const peers = Array.from({ length: 700 }, (_, index) => makePeer(index));

@@ -5,8 +5,8 @@ import { HttpKubeApi } from "../../../../lib/kube/http/HttpKubeApi.ts";
 import type { KubeConnection } from "../../../../lib/kube/KubeConnection.ts";
 import { systemClock as clock } from "../../../../lib/runtime/Clock.ts";
 import { explainFailure } from "../../../../webhook/provision/links/explainFailure.ts";
-import { MemoryApi } from "../../../lab/memory-api/MemoryApi.ts";
-import { MemoryApiServer } from "../../../lab/memory-api/MemoryApiServer.ts";
+import { MemoryApi } from "../../../../testkit/api/memory/MemoryApi.ts";
+import { MemoryApiServer } from "../../../../testkit/api/memory/MemoryApiServer.ts";
 
 describe("a linked cluster's API server", () => {
   let server: MemoryApiServer;

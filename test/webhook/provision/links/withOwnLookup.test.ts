@@ -4,9 +4,9 @@ import { it } from "node:test";
 import { HttpKubeApi } from "../../../../lib/kube/http/HttpKubeApi.ts";
 import { systemClock as clock } from "../../../../lib/runtime/Clock.ts";
 import { withOwnLookup } from "../../../../webhook/provision/links/withOwnLookup.ts";
-import { DnsServer } from "../../../lab/servers/DnsServer.ts";
-import { MemoryApi } from "../../../lab/memory-api/MemoryApi.ts";
-import { MemoryApiServer } from "../../../lab/memory-api/MemoryApiServer.ts";
+import { DnsServer } from "../../../../testkit/network/DnsServer.ts";
+import { MemoryApi } from "../../../../testkit/api/memory/MemoryApi.ts";
+import { MemoryApiServer } from "../../../../testkit/api/memory/MemoryApiServer.ts";
 
 it("a link reaches its server by name beside links whose DNS never answers, which say so", async (t) => {
   const dns = await DnsServer.start();

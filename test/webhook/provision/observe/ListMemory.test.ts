@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import type { ConfigMap } from "../../../../lib/kube/KubeObject.ts";
 import { ListMemory } from "../../../../webhook/provision/observe/ListMemory.ts";
-import { makePeer } from "../../../lab/fixtures/makePeer.ts";
-import { makeStored } from "../../../lab/fixtures/makeStored.ts";
+import { makePeer } from "../../../../testkit/fixtures/makePeer.ts";
+import { makeStored } from "../../../../testkit/fixtures/makeStored.ts";
 
 function list(revision: string): ConfigMap {
   const { data = {}, metadata } = makeStored([makePeer(1), makePeer(2)], revision);

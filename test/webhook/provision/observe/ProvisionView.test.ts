@@ -7,10 +7,10 @@ import {
   ProvisionView,
   type ProvisionViewOptions,
 } from "../../../../webhook/provision/observe/ProvisionView.ts";
-import { TroubledApi } from "../../../lab/TroubledApi.ts";
-import { MemoryApi } from "../../../lab/memory-api/MemoryApi.ts";
-import { VirtualClock } from "../../../lab/VirtualClock.ts";
-import { provisionSettings } from "../../../lab/fixtures/emptyCluster.ts";
+import { TroubledApi } from "../../../../testkit/api/TroubledApi.ts";
+import { MemoryApi } from "../../../../testkit/api/memory/MemoryApi.ts";
+import { VirtualClock } from "../../../../testkit/time/VirtualClock.ts";
+import { provisionSettings } from "../../../../testkit/fixtures/emptyCluster.ts";
 
 const settings = { ...provisionSettings, apiPorts: [6443] };
 

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
 import { planMirrors } from "../../../../webhook/provision/plan/planMirrors.ts";
-import { makePeer } from "../../../lab/fixtures/makePeer.ts";
-import { provisionSettings } from "../../../lab/fixtures/emptyCluster.ts";
+import { makePeer } from "../../../../testkit/fixtures/makePeer.ts";
+import { provisionSettings } from "../../../../testkit/fixtures/emptyCluster.ts";
 
 type Slices = Parameters<typeof planMirrors>[0]["slices"];
 

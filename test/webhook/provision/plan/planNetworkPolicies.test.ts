@@ -5,9 +5,9 @@ import type { ClusterPod, NetworkPolicy } from "../../../../lib/kube/KubeObject.
 import { matchesSelector } from "../../../../lib/kube/matchesSelector.ts";
 import { ownLabels } from "../../../../webhook/provision/plan/ownership.ts";
 import { planNetworkPolicies } from "../../../../webhook/provision/plan/planNetworkPolicies.ts";
-import { emptyCluster, provisionSettings } from "../../../lab/fixtures/emptyCluster.ts";
-import { makePod } from "../../../lab/fixtures/makePod.ts";
-import { longSelectorsPlanner } from "../../../lab/fixtures/longSelectorsPlanner.ts";
+import { emptyCluster, provisionSettings } from "../../../../testkit/fixtures/emptyCluster.ts";
+import { makePod } from "../../../../testkit/fixtures/makePod.ts";
+import { longSelectorsPlanner } from "../../../../testkit/fixtures/longSelectorsPlanner.ts";
 
 const v0 = makePod("v0", { agent: "1" });
 const v1 = makePod("v1", { agent: "1", labels: { app: "other" } });

@@ -8,9 +8,9 @@ import { planCopies } from "../../../../webhook/provision/plan/list/planCopies.t
 import { planProvision } from "../../../../webhook/provision/plan/planProvision.ts";
 import type { ProvisionAction } from "../../../../webhook/provision/plan/ProvisionAction.ts";
 import type { ProvisionObservation } from "../../../../webhook/provision/plan/ProvisionObservation.ts";
-import { makePeer } from "../../../lab/fixtures/makePeer.ts";
-import { makeStored } from "../../../lab/fixtures/makeStored.ts";
-import { emptyCluster, provisionSettings as settings } from "../../../lab/fixtures/emptyCluster.ts";
+import { makePeer } from "../../../../testkit/fixtures/makePeer.ts";
+import { makeStored } from "../../../../testkit/fixtures/makeStored.ts";
+import { emptyCluster, provisionSettings as settings } from "../../../../testkit/fixtures/emptyCluster.ts";
 
 function keyOf({ kind, metadata }: KubeObject): string {
   return `${kind} ${metadata.namespace ?? ""}/${metadata.name ?? ""}`;

@@ -5,7 +5,7 @@ import { parse } from "yaml";
 import type { ClusterPod, Service } from "../../../../lib/kube/KubeObject.ts";
 import { planServices } from "../../../../webhook/provision/plan/planServices.ts";
 import type { ProvisionObservation } from "../../../../webhook/provision/plan/ProvisionObservation.ts";
-import { emptyCluster, provisionSettings } from "../../../lab/fixtures/emptyCluster.ts";
+import { emptyCluster, provisionSettings } from "../../../../testkit/fixtures/emptyCluster.ts";
 
 const settings = { ...provisionSettings, discoverySelector: "" };
 

@@ -5,9 +5,9 @@ import type { EventNote } from "../../../../lib/kube/EventRecorder.ts";
 import type { KubeApi } from "../../../../lib/kube/KubeApi.ts";
 import { AccountCheck } from "../../../../webhook/provision/survey/AccountCheck.ts";
 import { planAccountChecks } from "../../../../webhook/provision/survey/planAccountChecks.ts";
-import { RecordedLog } from "../../../lab/RecordedLog.ts";
-import { VirtualClock } from "../../../lab/VirtualClock.ts";
-import { makePod } from "../../../lab/fixtures/makePod.ts";
+import { RecordedLog } from "../../../../testkit/programs/RecordedLog.ts";
+import { VirtualClock } from "../../../../testkit/time/VirtualClock.ts";
+import { makePod } from "../../../../testkit/fixtures/makePod.ts";
 
 const a = { namespace: "one", name: "validator" };
 

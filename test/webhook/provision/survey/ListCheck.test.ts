@@ -7,9 +7,9 @@ import type { EventNote } from "../../../../lib/kube/EventRecorder.ts";
 import type { ClusterPod } from "../../../../lib/kube/KubeObject.ts";
 import { ListCheck } from "../../../../webhook/provision/survey/ListCheck.ts";
 import { unlistedPods } from "../../../../webhook/provision/survey/unlistedPods.ts";
-import { RecordedLog } from "../../../lab/RecordedLog.ts";
-import { VirtualClock } from "../../../lab/VirtualClock.ts";
-import { makePod } from "../../../lab/fixtures/makePod.ts";
+import { RecordedLog } from "../../../../testkit/programs/RecordedLog.ts";
+import { VirtualClock } from "../../../../testkit/time/VirtualClock.ts";
+import { makePod } from "../../../../testkit/fixtures/makePod.ts";
 
 function entry(name: string, changes: Partial<Peer> = {}): Peer {
   const address = { ip: "10.0.0.1", port: 11_625, peerString: "10.0.0.1:11625" };

@@ -7,11 +7,11 @@ import { LeaderElector } from "../../../../lib/kube/election/LeaderElector.ts";
 import type { KubeApi, WriteOptions } from "../../../../lib/kube/KubeApi.ts";
 import type { KubeObject } from "../../../../lib/kube/KubeObject.ts";
 import { systemRandom } from "../../../../lib/runtime/Random.ts";
-import { MemoryApi } from "../../../lab/memory-api/MemoryApi.ts";
-import { RecordedLog } from "../../../lab/RecordedLog.ts";
-import { VirtualClock } from "../../../lab/VirtualClock.ts";
-import { makePod, type PodTraits } from "../../../lab/fixtures/makePod.ts";
-import { RunningProvisioner } from "../../../lab/scenes/RunningProvisioner.ts";
+import { MemoryApi } from "../../../../testkit/api/memory/MemoryApi.ts";
+import { RecordedLog } from "../../../../testkit/programs/RecordedLog.ts";
+import { VirtualClock } from "../../../../testkit/time/VirtualClock.ts";
+import { makePod, type PodTraits } from "../../../../testkit/fixtures/makePod.ts";
+import { RunningProvisioner } from "../../../../testkit/programs/RunningProvisioner.ts";
 
 const [minute, hour] = [60_000, 3_600_000];
 

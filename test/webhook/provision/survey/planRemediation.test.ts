@@ -12,7 +12,7 @@ import {
   planRemediation,
   type RemediationPlan,
 } from "../../../../webhook/provision/survey/planRemediation.ts";
-import { makePod, type PodTraits } from "../../../lab/fixtures/makePod.ts";
+import { makePod, type PodTraits } from "../../../../testkit/fixtures/makePod.ts";
 
 const network = (name: string) => ({ labels: { [labels.network]: name } });
 

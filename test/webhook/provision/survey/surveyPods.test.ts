@@ -9,7 +9,7 @@ import { readLimitRange } from "../../../../webhook/inject/resources/LimitRange.
 import { readResourceQuota } from "../../../../webhook/inject/resources/ResourceQuota.ts";
 import { planPolicyInjection } from "../../../../webhook/policy/planPolicyInjection.ts";
 import { surveyPods } from "../../../../webhook/provision/survey/surveyPods.ts";
-import { makePod } from "../../../lab/fixtures/makePod.ts";
+import { makePod } from "../../../../testkit/fixtures/makePod.ts";
 
 const { settings } = parseInjectionSettings({ AGENT_IMAGE: "agent:2" }, "2.0.0");
 

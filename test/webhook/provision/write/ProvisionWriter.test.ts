@@ -6,9 +6,9 @@ import type { Collection, KubeApi } from "../../../../lib/kube/KubeApi.ts";
 import type { ConfigMap, KubeObject, RoleBinding } from "../../../../lib/kube/KubeObject.ts";
 import { Predecessors } from "../../../../webhook/provision/write/Predecessors.ts";
 import { ProvisionWriter } from "../../../../webhook/provision/write/ProvisionWriter.ts";
-import { MemoryApi } from "../../../lab/memory-api/MemoryApi.ts";
-import type { ValidatedWrite } from "../../../lab/memory-api/ObjectWriter.ts";
-import { VirtualClock } from "../../../lab/VirtualClock.ts";
+import { MemoryApi } from "../../../../testkit/api/memory/MemoryApi.ts";
+import type { ValidatedWrite } from "../../../../testkit/api/memory/ObjectWriter.ts";
+import { VirtualClock } from "../../../../testkit/time/VirtualClock.ts";
 
 const { signal } = new AbortController();
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
 import { WriteLimiter } from "../../../../webhook/provision/write/WriteLimiter.ts";
-import { VirtualClock } from "../../../lab/VirtualClock.ts";
+import { VirtualClock } from "../../../../testkit/time/VirtualClock.ts";
 
 it("five hundred writes begin within thirty seconds, five within a quarter of one, and never more than 20 in any second", async () => {
   const clock = new VirtualClock();

@@ -4,11 +4,11 @@ import { annotations } from "../../../../lib/contract/names.ts";
 import type { KubeObject } from "../../../../lib/kube/KubeObject.ts";
 import { systemClock } from "../../../../lib/runtime/Clock.ts";
 import { storeMutations } from "../../../../webhook/provision/write/storeMutations.ts";
-import { makePeer } from "../../../lab/fixtures/makePeer.ts";
-import { makeStored } from "../../../lab/fixtures/makeStored.ts";
-import { AttackedCluster, type Caller } from "../../../lab/scenes/AttackedCluster.ts";
-import { eventuallySays } from "../../../lab/outcome.ts";
-import { useControlPlane } from "../../../control-plane/useControlPlane.ts";
+import { makePeer } from "../../../../testkit/fixtures/makePeer.ts";
+import { makeStored } from "../../../../testkit/fixtures/makeStored.ts";
+import { AttackedCluster, type Caller } from "../../../../testkit/cluster/AttackedCluster.ts";
+import { eventuallySays } from "../../../../testkit/api/outcome.ts";
+import { useControlPlane } from "../../../../testkit/api/control-plane/useControlPlane.ts";
 
 const control = await useControlPlane(import.meta.url, { since: 36 });
 

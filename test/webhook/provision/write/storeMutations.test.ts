@@ -3,12 +3,12 @@ import { describe, it } from "node:test";
 import type { Lease } from "../../../../lib/kube/election/Lease.ts";
 import type { KubeObject } from "../../../../lib/kube/KubeObject.ts";
 import type { WriteOptions } from "../../../../lib/kube/KubeApi.ts";
-import { makePeer } from "../../../lab/fixtures/makePeer.ts";
-import { makeStored } from "../../../lab/fixtures/makeStored.ts";
-import { MemoryApi } from "../../../lab/memory-api/MemoryApi.ts";
-import { peersObjects } from "../../../lab/peersObjects.ts";
-import { VirtualClock } from "../../../lab/VirtualClock.ts";
-import { RunningProvisioner } from "../../../lab/scenes/RunningProvisioner.ts";
+import { makePeer } from "../../../../testkit/fixtures/makePeer.ts";
+import { makeStored } from "../../../../testkit/fixtures/makeStored.ts";
+import { MemoryApi } from "../../../../testkit/api/memory/MemoryApi.ts";
+import { peersObjects } from "../../../../testkit/api/peersObjects.ts";
+import { VirtualClock } from "../../../../testkit/time/VirtualClock.ts";
+import { RunningProvisioner } from "../../../../testkit/programs/RunningProvisioner.ts";
 
 const call = { signal: new AbortController().signal };
 const { namespace } = peersObjects.configMap;

@@ -1,0 +1,196 @@
+import { makeCoreIdentity } from "../../../../../testkit/core/real/coreConfiguration.ts";
+import type { Comparison } from "../Comparison.ts";
+import { nextLedger, startCores } from "../cores.ts";
+import type { HostedCore } from "../HostedCore.ts";
+import { gapRow, withLedgerGap } from "../ledgerGaps.ts";
+import type { Outsider } from "../Outsider.ts";
+import { inEachRun, inSeconds, type Row } from "../Row.ts";
+import type { ValidatorPod } from "../ValidatorPod.ts";
+import { atClusterIp, type Fleet, type World } from "../World.ts";
+
+/**
+ * Scenarios in which Core must dial for itself: its quorum set needs a validator outside the cluster, which is in
+ * KNOWN_PEERS and never calls. All Cores have the default limits.
+ */
+
+/** OverlayManagerImpl::tick, v27.1.0. */
+const tickSeconds = 3;
+
+const limitSeconds = 30;
+
+/** The ledgers are watched for at least this long. */
+const watchSeconds = 20;
+
+/** Core does not dial an address for up to 10 s after it has connected to it (computeBackoff, v27.1.0). */
+const settleSeconds = 15;
+
+/** An agent that already waits for its Core wins the race for Core's slots. */
+const headStartSeconds = 3;
+
+/**
+ * From the start of Core until other agents learn of the new pod. Without this delay, chance decides whether one of
+ * them calls first, and a single inbound peer lifts Core's limit of three.
+ */
+const reportSeconds = 2;
+
+interface Result {
+  /** Until Core is connected to the outsider again. */
+  readonly seconds: number;
+  readonly gapSeconds: number;
+}
+
+interface Setup {
+  readonly validator: ValidatorPod;
+  readonly outsider: Outsider;
+}
+
+async function areConnected(one: HostedCore, other: HostedCore): Promise<boolean> {
+  return (await Promise.all([one.hasPeer(other), other.hasPeer(one)])).every(Boolean);
+}
+
+/** Nothing runs yet. Core alone has its siblings in KNOWN_PEERS. Each run picks another validator. */
+async function prepare(world: World, count: number, agents: Fleet["agents"]): Promise<Setup> {
+  const outside = makeCoreIdentity("outsider");
+  const outsider = await world.addOutsider(outside);
+  await world.populate({
+    count,
+    agents,
+    configure: (siblings) => ({
+      outside,
+      knownPeers: [outsider.address, ...(agents ? [] : siblings.map(atClusterIp))],
+    }),
+  });
+  const validator = world.validators[world.run % count];
+  if (!validator) throw new Error("there is no validator");
+  return { validator, outsider };
+}
+
+/** The validator reaches its quorum first. Its agent starts before those of the neighbors, so that it does the dialing. */
+async function startBesideNeighbors(world: World, count: number, agents: Fleet["agents"]): Promise<Setup> {
+  const { outsider, validator } = await prepare(world, 1, agents);
+  const neighbors = await world.addNeighbors(count);
+  outsider.start();
+  await startCores(world, [validator, ...neighbors]);
+  await nextLedger(world);
+  validator.startAgent();
+  await world.pass(5);
+  for (const neighbor of neighbors) neighbor.startAgent();
+  if (count > 0) await nextLedger(world, neighbors);
+  await world.pass(settleSeconds);
+  return { validator, outsider };
+}
+
+async function timeToQuorum(world: World, { outsider, validator }: Setup): Promise<Pick<Result, "seconds">> {
+  const [seconds] = await Promise.all([
+    world.time(`${validator.name} has the outsider`, limitSeconds, () =>
+      areConnected(validator.core, outsider.core),
+    ),
+    world.pass(watchSeconds),
+  ]);
+  return { seconds };
+}
+
+/** The pod stops just after a ledger. The time counts from the start of its Core. */
+async function restartValidator(world: World, setup: Setup): Promise<Result> {
+  const { validator } = setup;
+  await nextLedger(world);
+  return withLedgerGap(world.validators, async () => {
+    await validator.delete();
+    await validator.scheduleUnreported();
+    validator.startAgent();
+    await world.pass(headStartSeconds);
+    validator.startCore();
+    world.note(`the Core of ${validator.name} starts`);
+    const reported = world.pass(reportSeconds).then(() => validator.report());
+    const [result] = await Promise.all([timeToQuorum(world, setup), reported]);
+    return result;
+  });
+}
+
+/** The outsider stops just after a ledger. The time counts from when the validator's Core has lost the connection. */
+async function restartOutsider(world: World, setup: Setup): Promise<Result> {
+  const { outsider, validator } = setup;
+  await nextLedger(world);
+  return withLedgerGap(world.validators, async () => {
+    await outsider.restart();
+    await world.until(
+      "the old connection has closed",
+      async () => !(await validator.core.hasPeer(outsider.core)) || outsider.core.hasPeer(validator.core),
+    );
+    return timeToQuorum(world, setup);
+  });
+}
+
+function compare(where: string, agents: readonly Result[], alone: readonly Result[]): readonly Row[] {
+  const [ours = [], theirs = []] = [agents, alone].map((side) => side.map(({ seconds }) => seconds));
+  const held = inEachRun(ours, theirs, (own, cores) => own <= cores + tickSeconds);
+  return [
+    {
+      measured: `connected to the outsider${where}`,
+      agents: inSeconds(ours, limitSeconds),
+      alone: inSeconds(theirs, limitSeconds),
+      bound: { text: `at most ${tickSeconds} s later`, held },
+    },
+    gapRow(`longest gap between ledgers${where}`, agents, alone),
+  ];
+}
+
+const neighborhoods = [
+  { count: 3, agents: "auto" },
+  { count: 3, agents: "dead" },
+  { count: 8, agents: "auto" },
+  { count: 8, agents: "dead" },
+] as const;
+
+/** Core alone plays without neighbors: it could not learn of them, because Cores don't share private addresses. */
+function withNeighbors(restart: (world: World, setup: Setup) => Promise<Result>): Comparison["play"] {
+  return async (repeat) => {
+    const play = (side: string, count: number, agents: Fleet["agents"]): Promise<readonly Result[]> =>
+      repeat(
+        side,
+        async (world) => restart(world, await startBesideNeighbors(world, count, agents)),
+        1 + Math.floor(count / 3),
+      );
+    const alone = play("alone", 0, undefined);
+    const rows = neighborhoods.map(async ({ agents, count }) => {
+      const sides = await Promise.all([play(`${agents}-${count}`, count, agents), alone]);
+      return compare(`, ${count} neighbors, dropPeers ${agents}`, ...sides);
+    });
+    return (await Promise.all(rows)).flat();
+  };
+}
+
+export const besideNeighbors: Comparison = {
+  name: "neighbors",
+  title:
+    "a validator with an outside quorum restarts beside 3 or 8 validators of another namespace and quorum",
+  play: withNeighbors(restartValidator),
+};
+
+export const outsideRestart: Comparison = {
+  name: "outside-restart",
+  title: "beside the same neighbors, the outside validator restarts instead",
+  play: withNeighbors(restartOutsider),
+};
+
+async function restartOneOfFour(world: World, agents: Fleet["agents"]): Promise<Result> {
+  const setup = await prepare(world, 4, agents);
+  setup.outsider.start();
+  for (const validator of world.validators) validator.startAgent();
+  await startCores(world);
+  await nextLedger(world);
+  await world.pass(settleSeconds);
+  return restartValidator(world, setup);
+}
+
+export const fourOwn: Comparison = {
+  name: "four-own",
+  title: "one of four validators restarts, whose quorum is three of them and an outside validator",
+  play: async (repeat) => {
+    const sides = await Promise.all([
+      repeat("agents", (world) => restartOneOfFour(world, "auto")),
+      repeat("alone", (world) => restartOneOfFour(world, undefined)),
+    ]);
+    return compare("", ...sides);
+  },
+};

@@ -1,0 +1,86 @@
+import { makeCoreIdentity } from "../../../../../testkit/core/real/coreConfiguration.ts";
+import type { Comparison } from "../Comparison.ts";
+import { drops, nextLedger, slotsFill, startCores } from "../cores.ts";
+import { longestGap, timeToConnect } from "../pairs.ts";
+import { atMost, inSeconds, type Row } from "../Row.ts";
+import { atClusterIp, type Fleet, type World } from "../World.ts";
+
+/** Seconds. */
+const [outOfSyncFor, longestAllowed] = [240, 15];
+
+const slots = 3;
+
+interface Side extends Pick<Fleet, "advertised" | "agents"> {
+  /** Whether the Cores also prefer each other's keys. */
+  readonly keys?: boolean;
+}
+
+interface Result {
+  /** Seconds. */
+  readonly gap: number;
+  /** The peers that Cores dropped at random because they were out of sync. */
+  readonly randomDrops: number;
+  readonly drops: readonly number[];
+}
+
+/**
+ * PREFERRED_PEERS is what Core makes of the ADDRESS of each validator of its own home domain (Config.cpp, v27.1.0).
+ * Agents start first, so that they dial before Core does.
+ */
+async function play(world: World, { keys, ...side }: Side): Promise<Result> {
+  const outsider = makeCoreIdentity("outsider");
+  await world.populate({
+    ...side,
+    count: 3,
+    publicPeers: slots + 2,
+    needs: outsider,
+    configure: (siblings) => ({
+      outboundSlots: slots,
+      preferredPeers: siblings.map(atClusterIp),
+      ...(keys && { preferredKeys: siblings.map(({ publicKey }) => publicKey) }),
+    }),
+  });
+  const { validators } = world;
+  await world.startCaller();
+  const stopOutsider = await world.startCaller(outsider);
+  for (const validator of validators) validator.startAgent();
+  await world.pass(10);
+  await startCores(world);
+  await timeToConnect(world, 60);
+  await slotsFill(world, slots);
+  await nextLedger(world);
+  await stopOutsider();
+  await world.until("all are out of sync", async () => {
+    const all = await Promise.all(validators.map(({ core }) => core.info()));
+    return all.every(({ state }) => state !== "Synced!");
+  });
+  const gap = await longestGap(world, outOfSyncFor);
+  const random = await Promise.all(
+    validators.map(({ core }) => core.logged(/Dropping peer .*random disconnect/)),
+  );
+  if (random.flat().length === 0) throw new Error("no Core dropped a peer at random");
+  return { gap, randomDrops: random.flat().length, drops: await drops(world) };
+}
+
+export const preferredByAddress: Comparison = {
+  name: "preferred-address",
+  title: "three validators with 3 slots prefer each other's ClusterIPs, and are out of sync for four minutes",
+  play: async (repeat) => {
+    const [unknown, advertised, byKeys, alone] = await Promise.all([
+      repeat("agents", (world) => play(world, { agents: "auto" })),
+      repeat("advertised", (world) => play(world, { agents: "auto", advertised: true })),
+      repeat("keys", (world) => play(world, { agents: "never", keys: true })),
+      repeat("alone", (world) => play(world, { agents: undefined })),
+    ]);
+    const row = (measured: string, results: readonly Result[]): Row => {
+      const gaps = results.map(({ gap }) => gap);
+      const bound = atMost(gaps, longestAllowed, " s");
+      return { measured, agents: inSeconds(gaps), alone: inSeconds(alone.map(({ gap }) => gap)), bound };
+    };
+    return [
+      row("longest that a pair is missing", unknown),
+      row("the same if they advertise those addresses", advertised),
+      row("the same with PREFERRED_PEER_KEYS and no drops", byKeys),
+    ];
+  },
+};

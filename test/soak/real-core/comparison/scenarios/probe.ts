@@ -1,0 +1,88 @@
+import { once } from "node:events";
+import { connect } from "node:net";
+import { askNodeId, OtherNetworkError } from "../../../../../agent/core/askNodeId.ts";
+import type { Comparison } from "../Comparison.ts";
+import { type HostedCore, peerPort } from "../HostedCore.ts";
+import { passphrase, type World } from "../World.ts";
+
+/** What the agent learns about a Core from its HELLO. */
+async function ask(core: HostedCore, network = passphrase): Promise<string> {
+  try {
+    const id = await askNodeId(core.address, network, AbortSignal.timeout(30_000));
+    return id === core.key ? "its node id" : "another node id";
+  } catch (error) {
+    if (error instanceof OtherNetworkError) return "another network";
+    // If the HELLO arrived before Core closed the socket, the kernel sends a reset. To the agent, both are silence.
+    const { code, name } = error as NodeJS.ErrnoException;
+    return name === "NoHelloError" || code === "ECONNRESET" ? "no answer" : String(error);
+  }
+}
+
+/** Asks while silent connections hold all of Core's 500 slots for handshakes. Core ends each after two seconds. */
+async function askCrowded(core: HostedCore): Promise<string> {
+  const [host = ""] = core.address.split(":");
+  const sockets = [];
+  try {
+    while (sockets.length < 500) {
+      const socket = connect(peerPort, host).on("error", () => undefined);
+      sockets.push(socket);
+      await once(socket, "connect");
+    }
+    return await ask(core);
+  } finally {
+    for (const socket of sockets) socket.destroy();
+  }
+}
+
+const expected = {
+  "a HELLO for its network": "its node id",
+  "a HELLO for another network": "another network",
+  "a HELLO while its inbound slots are full": "its node id",
+  "a HELLO to a Core with PREFERRED_PEERS_ONLY": "its node id",
+  "warnings and errors that these add to the Cores' logs": "none",
+  "a HELLO while its slots for handshakes are full": "no answer",
+};
+
+async function play(world: World): Promise<typeof expected> {
+  await world.populate({ count: 1, agents: undefined, configure: () => ({ inboundSlots: 1 }) });
+  const [validator] = world.validators;
+  if (!validator) throw new Error("there is no validator to ask");
+  const { core } = validator;
+  const choosy = await world.startPublicPeer("choosy", { preferredOnly: true, preferredKeys: [core.key] });
+  validator.startCore();
+  await world.until(
+    "both answer",
+    async () => (await core.info()).ledger > 0 && (await choosy.info()).ledger > 0,
+  );
+  const complaints = async (): Promise<readonly string[]> =>
+    (await Promise.all([core, choosy].map((each) => each.logged(/ (WARNING|ERROR|FATAL)\]/)))).flat();
+  const before = new Set(await complaints());
+  const [own, other, preferredOnly] = [await ask(core), await ask(core, "another"), await ask(choosy)];
+  await world.startCaller();
+  await world.until("its inbound slot is taken", async () => (await core.peers()).inbound.length === 1);
+  const full = await ask(core);
+  const added = (await complaints()).find((line) => !before.has(line));
+  // After the log was read: the crowd itself can make Core warn of an "unlisted inbound peer".
+  const crowded = await askCrowded(core);
+  return {
+    "a HELLO for its network": own,
+    "a HELLO for another network": other,
+    "a HELLO while its inbound slots are full": full,
+    "a HELLO to a Core with PREFERRED_PEERS_ONLY": preferredOnly,
+    "a HELLO while its slots for handshakes are full": crowded,
+    "warnings and errors that these add to the Cores' logs": added ?? "none",
+  };
+}
+
+export const probe: Comparison = {
+  name: "probe",
+  title: "the HELLO with which an agent asks for a node id meets Cores that refuse peers",
+  play: async (repeat) => {
+    const runs: readonly Readonly<Record<string, string>>[] = await repeat("hello", play);
+    return Object.entries(expected).map(([measured, text]) => {
+      const found = runs.map((run) => run[measured]);
+      const held = found.every((answer) => answer === text);
+      return { measured, agents: [...new Set(found)].join(", "), bound: { text, held } };
+    });
+  },
+};

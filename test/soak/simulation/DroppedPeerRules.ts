@@ -1,0 +1,146 @@
+import type { CoreModel } from "../../../testkit/core/fake/CoreModel.ts";
+import type { FakeConnection } from "../../../testkit/core/fake/CoreNetwork.ts";
+import { outboundOf } from "./CoreLook.ts";
+import type { SimulatedAgent } from "./SimulatedAgent.ts";
+import type { ValidatorPod } from "./Validator.ts";
+import type { World } from "./World.ts";
+
+/** Milliseconds after a drop within which an undisturbed agent offers the peer again, and undoes a drop that did harm. */
+const followsUpWithin = 20_000;
+
+/** Milliseconds after a drop for which its consequences may need mending. Agents' clocks run up to a tenth slow. */
+const mendsWithin = 35_000;
+
+/** An outside peer that lost its slot. */
+interface DroppedPeer {
+  readonly at: number;
+  readonly connection: FakeConnection;
+  /** Core's other outbound peers at that time. */
+  readonly bystanders: readonly FakeConnection[];
+  readonly run: CoreModel["tracking"];
+  /** Core was closing ledgers. */
+  readonly wasClosing: boolean;
+  /** How often the agent has dialed it since. */
+  dials: number;
+  /** Core has taken it back into full slots, so it prefers it. */
+  isPreferred: boolean;
+  /** Core has soon connected to it again, asked or not. */
+  hasReturned: boolean;
+}
+
+function isConnected(core: CoreModel, peer: CoreModel): boolean {
+  return core.options.network.connectionsOf(core).some(({ other }) => other === peer);
+}
+
+/** Invariants for the outside peers that agents drop to make room: which, and what must follow. */
+export class DroppedPeerRules {
+  readonly #world: World;
+  readonly #dropped = new WeakMap<SimulatedAgent, DroppedPeer[]>();
+
+  constructor(world: World) {
+    this.#world = world;
+  }
+
+  /** Called when `/droppeer` has ended a live connection with an outside peer. */
+  dropped(
+    agent: SimulatedAgent,
+    pod: ValidatorPod,
+    connection: FakeConnection,
+    kept: readonly FakeConnection[],
+  ): void {
+    const { cluster, rules, time } = this.#world;
+    const { core } = pod;
+    const what = `${agent.process.name} drops ${connection.other.key}`;
+    const earlier = this.#of(agent, core);
+    if (earlier.some((each) => each.isPreferred && each.connection.other === connection.other))
+      rules.violated(`${what} again, although Core has shown that it prefers it`);
+    if (agent.heardAtLastDrop && agent.look?.isClosing === true && !cluster.network.hearsQuorum(core))
+      rules.violated(`${what}, through which Core hears its quorum`);
+    const drop: DroppedPeer = {
+      at: time.now(),
+      connection,
+      bystanders: outboundOf(kept),
+      run: core.tracking,
+      wasClosing: agent.look?.isClosing === true,
+      dials: 0,
+      isPreferred: false,
+      hasReturned: false,
+    };
+    this.#dropped.set(agent, [...earlier, drop]);
+    time.after(followsUpWithin, () => this.#checkFollowUp(agent, pod, drop));
+  }
+
+  /** Called before a connect request. True if the address is that of a peer which a recent drop may have cost its slot. */
+  dialing(agent: SimulatedAgent, { core }: ValidatorPod, address: string): boolean {
+    const { rules, time } = this.#world;
+    const drops = this.#recent(agent).filter(({ bystanders, connection }) =>
+      [connection, ...bystanders].some((each) => each.address === address),
+    );
+    const own = drops.findLast(({ connection }) => connection.address === address);
+    if (!own) return drops.length > 0;
+    own.dials += 1;
+    if (own.dials > 1 && agent.look?.isClosing === true && drops.length === 1)
+      rules.violated(`${agent.process.name} offers ${address} to Core again, although ledgers close`);
+    const { other } = own.connection;
+    const isFull = outboundOf(agent.look?.connections ?? []).length >= core.outboundSlots;
+    if (isFull && own.dials === 1 && own.wasClosing)
+      time.after(
+        1_000,
+        () =>
+          (own.isPreferred = core.prefers(other) && isConnected(core, other) && agent.isUndisturbed(2_000)),
+      );
+    return true;
+  }
+
+  /** Called when the agent has read Core's peers. */
+  looked(agent: SimulatedAgent): void {
+    for (const drop of this.#recent(agent))
+      drop.hasReturned ||=
+        agent.look?.connections.some(({ other }) => other === drop.connection.other) === true;
+  }
+
+  /** True if a recent drop has done harm that the validator's slot can mend: ledgers stopped, or Core evicted another peer. */
+  mayUndo(agent: SimulatedAgent, validator: CoreModel): boolean {
+    const { look } = agent;
+    const isGone = ({ other }: FakeConnection): boolean =>
+      !look?.connections.some((each) => each.other === other);
+    return this.#recent(agent).some(
+      ({ bystanders, connection }) =>
+        !bystanders.some(({ other }) => other === validator) &&
+        (look?.isClosing === false || (!isGone(connection) && bystanders.some(isGone))),
+    );
+  }
+
+  /** The dropped peers that were soon back. Their agent can't tell that from a preference, even if a slot was free. */
+  returned(agent: SimulatedAgent, core: CoreModel): readonly CoreModel[] {
+    return this.#of(agent, core).flatMap(({ connection, hasReturned }) =>
+      hasReturned ? connection.other : [],
+    );
+  }
+
+  #of(agent: SimulatedAgent, { tracking }: CoreModel): readonly DroppedPeer[] {
+    return this.#dropped.get(agent)?.filter(({ run }) => run === tracking) ?? [];
+  }
+
+  /** A paused agent finishes its step when it resumes. */
+  #recent(agent: SimulatedAgent): readonly DroppedPeer[] {
+    const { look, process } = agent;
+    const since =
+      (look?.at ?? 0) -
+      mendsWithin -
+      process.clock.lastPause -
+      (agent.isUndisturbed(mendsWithin) ? 0 : mendsWithin);
+    return this.#dropped.get(agent)?.filter(({ at }) => at >= since) ?? [];
+  }
+
+  #checkFollowUp(agent: SimulatedAgent, { core }: ValidatorPod, drop: DroppedPeer): void {
+    const { connection, dials, run, wasClosing } = drop;
+    if (core.tracking !== run || !agent.isUndisturbed(followsUpWithin + 1_000)) return;
+    const violated = (what: string): void =>
+      this.#world.rules.violated(`${agent.process.name} has dropped ${connection.other.key}, and ${what}`);
+    if (dials === 0 && !drop.hasReturned) violated("has not offered it to Core again");
+    const isStalled = wasClosing && (core.database.closedAt ?? 0) <= drop.at && core.state === "Synced!";
+    const isUndone = agent.status().apply.undoneDrop !== undefined || isConnected(core, connection.other);
+    if (isStalled && !isUndone) violated("has not undone that, although no ledger has closed since");
+  }
+}

@@ -1,0 +1,87 @@
+import type { CoreModel } from "../../../testkit/core/fake/CoreModel.ts";
+import { effectiveLimit, outboundOf } from "./CoreLook.ts";
+import type { SimulatedAgent } from "./SimulatedAgent.ts";
+import type { ValidatorPod } from "./Validator.ts";
+import type { World } from "./World.ts";
+
+/** Milliseconds for which a Core may lack the quorum that it would have alone: an agent at rest looks every 30 s. */
+const longestBehind = 45_000;
+
+/** The promise that a validator which reaches its quorum without agents also does with them. */
+export class QuorumRules {
+  readonly #world: World;
+  /** Since when a Core has lacked the quorum that its twin has. */
+  readonly #behindSince = new WeakMap<SimulatedAgent, number>();
+
+  constructor(world: World) {
+    this.#world = world;
+  }
+
+  check(agent: SimulatedAgent, pod: ValidatorPod): void {
+    const { cluster, rules, time } = this.#world;
+    if (
+      !this.#isBehind(pod.core) ||
+      !agent.isUndisturbed(1_000) ||
+      isReported(agent, pod) ||
+      isFullUnseen(pod)
+    ) {
+      this.#behindSince.delete(agent);
+      return;
+    }
+    const since = this.#behindSince.get(agent) ?? time.now();
+    this.#behindSince.set(agent, since);
+    if (time.now() - since <= longestBehind) return;
+    this.#behindSince.delete(agent);
+    const peers = cluster.network
+      .connectionsOf(pod.core)
+      .map(({ direction, other }) => `${other.key} ${direction}`);
+    rules.violated(
+      `the Core of ${agent.process.name} lacks the quorum that it has without agents; it has ${peers.join(", ")}`,
+    );
+  }
+
+  #isBehind(core: CoreModel): boolean {
+    const { cluster, peering, time } = this.#world;
+    const { network } = cluster;
+    if (!peering.outside || !core.options.quorumSet) return false;
+    if (!network.hearsQuorumAlone(core) || network.hearsQuorum(core)) return false;
+    if (this.#hasOnlyWatchers(core)) return false;
+    // Core's backoff is random, so a twin may be luckier.
+    const nextAttempt = core.database.peers.get(peering.outside.path.address)?.nextAttempt ?? 0;
+    const connections = network.connectionsOf(core);
+    return (
+      nextAttempt <= time.now() ||
+      outboundOf(connections).length >= effectiveLimit(core.outboundSlots, connections)
+    );
+  }
+
+  /**
+   * A known limit: Core remembers a watcher whose agent has called it, and may fill its last slot with it. No list shows
+   * watchers, so its own agent takes that for Core's choice of an outside peer.
+   */
+  #hasOnlyWatchers(core: CoreModel): boolean {
+    const { cluster, dropRules } = this.#world;
+    const connections = cluster.network.connectionsOf(core);
+    const peers = outboundOf(connections).map(({ other }) => other);
+    return (
+      peers.length >= effectiveLimit(core.outboundSlots, connections) &&
+      !peers.some((peer) => dropRules.isValidator(peer)) &&
+      cluster.running().some(({ pod, validator }) => validator.watches && peers.includes(pod.core))
+    );
+  }
+}
+
+/**
+ * A known limit: Core does not show its slots. If a peer has called and Core has fewer than MAX_DIALED_PEERS, its agent
+ * can't see that they are full.
+ */
+function isFullUnseen({ core, maxDialedPeers }: ValidatorPod): boolean {
+  const connections = core.options.network.connectionsOf(core);
+  const outbound = outboundOf(connections).length;
+  return outbound >= core.outboundSlots && outbound < effectiveLimit(maxDialedPeers, connections);
+}
+
+/** An agent that may not give a slot back has to say that Core lacks one. */
+function isReported(agent: SimulatedAgent, { dropPeers }: ValidatorPod): boolean {
+  return dropPeers !== "auto" && agent.status().apply.noRoom !== undefined;
+}

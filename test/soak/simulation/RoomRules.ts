@@ -1,0 +1,79 @@
+import type { CoreModel } from "../../../testkit/core/fake/CoreModel.ts";
+import type { FakeConnection } from "../../../testkit/core/fake/CoreNetwork.ts";
+import { effectiveLimit, outboundOf } from "./CoreLook.ts";
+import type { SimulatedAgent } from "./SimulatedAgent.ts";
+import type { ValidatorPod } from "./Validator.ts";
+import type { World } from "./World.ts";
+
+/** Invariants for the room that Core needs to dial its own way to its quorum. */
+export class RoomRules {
+  readonly #world: World;
+  /** By Core: when its agents asked for each listed address. */
+  readonly #asked = new WeakMap<CoreModel, Map<string, number[]>>();
+
+  constructor(world: World) {
+    this.#world = world;
+  }
+
+  /**
+   * Called before a connect request for a listed peer. If Core needs a validator that is not listed, the connections that
+   * agents asked for stay below its effective limit, and leave it half of its slots.
+   */
+  dialing({ look, process }: SimulatedAgent, pod: ValidatorPod, address: string): void {
+    const { core } = pod;
+    const asked = this.#asked.get(core) ?? new Map<string, number[]>();
+    this.#asked.set(core, asked.set(address, [...(asked.get(address) ?? []), this.#world.time.now()]));
+    if (!look || !this.#needsUnlisted(core)) return;
+    // An agent can't tell the address of a pod that was gone before its start from a Service's.
+    const isKnown = ({ begunAt, other }: FakeConnection): boolean =>
+      begunAt >= process.startedAt ||
+      this.#world.peering.isStatic(other) ||
+      this.#world.cluster.running().some((each) => each.pod.core === other);
+    const isOurs = (each: FakeConnection): boolean =>
+      asked.get(each.address)?.includes(each.begunAt) === true && isKnown(each);
+    const ours = outboundOf(core.options.network.connectionsOf(core)).filter(isOurs).length + 1;
+    // Core does not show its slots. Operators who lower them are told to lower MAX_DIALED_PEERS too.
+    const slots = Math.max(core.outboundSlots, pod.maxDialedPeers);
+    const most = Math.min(Math.ceil(slots / 2), effectiveLimit(core.outboundSlots, look.connections) - 1);
+    const isRefused = outboundOf(look.connections).length >= core.outboundSlots;
+    if (ours > most && !isRefused)
+      this.#world.rules.violated(
+        `${process.name} asks for outbound connection ${ours}, to ${address}, where ${most} leave Core room`,
+      );
+  }
+
+  /** Why the agent must not give Core a slot back now, if it must not. */
+  objectionToGivingBack(
+    { look, quorumSet }: SimulatedAgent,
+    { core, maxDialedPeers }: ValidatorPod,
+  ): string | undefined {
+    if (!look) return "without a look at Core";
+    if (look.isClosing) return "while Core closes ledgers";
+    const slots = Math.min(core.outboundSlots, maxDialedPeers);
+    if (outboundOf(look.connections).length < effectiveLimit(slots, look.connections))
+      return "while Core has room to dial";
+    const connected = new Set(
+      [core, ...look.connections.map(({ other }) => other)]
+        .filter((each) => this.#world.dropRules.isValidator(each))
+        .map(({ key }) => key),
+    );
+    const isComplete =
+      quorumSet !== undefined &&
+      [...quorumSet.keys].every((key) => connected.has(key)) &&
+      !look.connections.some(({ dead }) => dead);
+    return isComplete ? "while Core is connected to its whole quorum set" : undefined;
+  }
+
+  /** True if the members that the list may ever show are too few for Core's quorum set. */
+  #needsUnlisted(core: CoreModel): boolean {
+    const { dropRules, peering } = this.#world;
+    const { keys, members, threshold } = core.options.network.quorumSetOf(core);
+    const unlisted = [...members].filter((each) => !dropRules.isValidator(each) && !peering.isStatic(each));
+    // The common set follows the fleet, unlike a real one. It counts only while it is as the agent read it.
+    const read = this.#world.cluster.running().find(({ pod }) => pod.core === core)?.pod.agent?.quorumSet;
+    const isAsRead =
+      read?.startedOn !== core.startedOn ||
+      (read.keys.size === keys.length && keys.every((key) => read.keys.has(key)));
+    return isAsRead && keys.length - unlisted.length < threshold && unlisted.length > 0;
+  }
+}

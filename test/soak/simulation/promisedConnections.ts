@@ -1,0 +1,121 @@
+import type { CoreModel } from "../../../testkit/core/fake/CoreModel.ts";
+import type { FakeConnection } from "../../../testkit/core/fake/CoreNetwork.ts";
+import { reservedSlots } from "./DropRules.ts";
+import { isInQuorumSet } from "./isInQuorumSet.ts";
+import type { ValidatorPod } from "./Validator.ts";
+import type { World } from "./World.ts";
+
+function taken(core: CoreModel, direction: FakeConnection["direction"]): readonly FakeConnection[] {
+  return core.options.network.connectionsOf(core).filter((each) => each.direction === direction);
+}
+
+/** True if Core takes the peer at its pod's address without any help. */
+function accepts(core: CoreModel, other: CoreModel, direction: FakeConnection["direction"]): boolean {
+  const connections = taken(core, direction);
+  const isFree = connections.length < (direction === "outbound" ? core.outboundSlots : core.inboundSlots);
+  if (!core.prefers(other)) return isFree && core.options.preferredOnly !== true;
+  return isFree || connections.some(({ address, other: { key } }) => !core.prefers({ address, key }));
+}
+
+/**
+ * True for a validator of another namespace that joined the quorum set after the agent read it. A simulated quorum set
+ * follows the fleet. A real one changes only with a restart of Core, so the agent reads it once for each start.
+ */
+function joinedLater({ cluster }: World, { agent, core }: ValidatorPod, other: CoreModel): boolean {
+  const namespaceOf = (each: CoreModel): string | undefined =>
+    cluster.validators.find(({ pod }) => pod?.core === each)?.namespace;
+  const read = agent?.quorumSet;
+  return (
+    read?.startedOn === core.startedOn &&
+    !read.keys.has(other.key) &&
+    namespaceOf(core) !== namespaceOf(other)
+  );
+}
+
+/** Other namespaces get one slot by a drop, and a Core without its quorum keeps its slots for members. */
+function mustWait({ cluster, dropRules }: World, { agent, core }: ValidatorPod, other: CoreModel): boolean {
+  if (!cluster.network.hearsQuorum(core) && !isInQuorumSet(core, other)) return true;
+  if (!dropRules.isForeign(core, other)) return false;
+  return (
+    (agent !== undefined && dropRules.madeForeignRoom(agent, core)) ||
+    taken(core, "outbound").some(
+      (each) => dropRules.isValidator(each.other) && dropRules.isForeign(core, each.other),
+    )
+  );
+}
+
+/** True if Core may depend on the peer, or prefers it. */
+function mayBeSpared(core: CoreModel, { other }: FakeConnection): boolean {
+  const { network } = core.options;
+  return core.prefers(other) || (network.floodOf(core).get(other)?.unique ?? 0) > 0;
+}
+
+/** True if the pod's agent may drop a public peer for `other`, and that would help. */
+function mayMakeRoom(world: World, pod: ValidatorPod, other: CoreModel): boolean {
+  const { dropRules, peering } = world;
+  const { agent, core, dropPeers } = pod;
+  if (dropPeers !== "auto" || core.options.preferredOnly === true) return false;
+  if (!dropRules.isValidator(other) || !dropRules.isEntitled(core, other)) return false;
+  if (joinedLater(world, pod, other) || mustWait(world, pod, other)) return false;
+  // A simulated quorum set may be empty. No real one is, so the agent takes that for a failure to read it.
+  if (core.options.network.quorumSetOf(core).keys.length === 0) return false;
+  const others = taken(core, "outbound").filter(
+    (each) => !dropRules.isValidator(each.other) && !peering.isStatic(each.other),
+  );
+  const returned = agent ? world.droppedPeerRules.returned(agent, core) : [];
+  const droppable = others.filter(
+    (each) => !isInQuorumSet(core, each.other) && !mayBeSpared(core, each) && !returned.includes(each.other),
+  );
+  // A preferred public peer comes back and evicts the validator.
+  const prefersPublic = peering.publicPeers.cores.some((each) => core.prefers(each));
+  const backsOff =
+    agent !== undefined &&
+    (dropRules.triedInVain(agent) || returned.length > 0 || agent.status().apply.undoneDrop !== undefined) &&
+    agent.status().apply.peers.some(({ refusal }) => refusal?.noDrop === "backoff");
+  return others.length > reservedSlots(core) && droppable.length > 0 && !prefersPublic && !backsOff;
+}
+
+/**
+ * True if the pod's agent may have to leave its other slots to Core: it has two outbound validators, and the quorum set
+ * that it read has a member that the list does not show, or too few members for its threshold.
+ */
+export function leavesRoom({ cluster, dropRules, peering }: World, { agent, core }: ValidatorPod): boolean {
+  const isListed = (each: CoreModel): boolean => dropRules.isValidator(each) || peering.isStatic(each);
+  const running = [...cluster.running().map(({ pod }) => pod.core), ...peering.publicPeers.cores];
+  const listed = new Set(
+    running.filter((each) => isListed(each) && each.passphrase === core.passphrase).map(({ key }) => key),
+  );
+  const members = [...(agent?.quorumSet?.keys ?? [])];
+  const isAllListed =
+    members.length >= Math.max(1, cluster.network.quorumSetOf(core).threshold) &&
+    members.every((key) => listed.has(key));
+  return !isAllListed && taken(core, "outbound").filter(({ other }) => isListed(other)).length >= 2;
+}
+
+function mayDial(world: World, pod: ValidatorPod, other: CoreModel): boolean {
+  const isListed = world.dropRules.isValidator(other) || world.peering.isStatic(other);
+  if (!world.peering.isCrowded(pod.core)) return isListed;
+  return (
+    isListed &&
+    accepts(other, pod.core, "inbound") &&
+    (accepts(pod.core, other, "outbound") || mayMakeRoom(world, pod, other))
+  );
+}
+
+/** The pods, of this one and the other Core's, whose agents can connect the two. */
+export function ableToDial(world: World, pod: ValidatorPod, other: CoreModel): readonly ValidatorPod[] {
+  const opposite = world.cluster.running().find((each) => each.pod.core === other)?.pod;
+  return [
+    ...(mayDial(world, pod, other) ? [pod] : []),
+    ...(opposite && mayDial(world, opposite, pod.core) ? [opposite] : []),
+  ];
+}
+
+/**
+ * True if the pod's Core must get a connection with `other` that either agent plans. Beside public peers, that takes a side
+ * that has a free outbound slot, prefers the other, or may make room. Without public peers it always must.
+ */
+export function isPromised(world: World, pod: ValidatorPod, other: CoreModel): boolean {
+  // The other side may have used up its budget, and then plans no connection with this one.
+  return ableToDial(world, pod, other).some((each) => each === pod || !leavesRoom(world, each));
+}

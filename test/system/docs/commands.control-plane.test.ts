@@ -1,0 +1,159 @@
+import assert from "node:assert/strict";
+import { glob, mkdir, readFile, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { after, before, describe, it } from "node:test";
+import { HttpKubeApi } from "../../../lib/kube/http/HttpKubeApi.ts";
+import type { KubeConnection } from "../../../lib/kube/KubeConnection.ts";
+import { systemClock } from "../../../lib/runtime/Clock.ts";
+import { useControlPlane } from "../../../testkit/api/control-plane/useControlPlane.ts";
+import { eventually } from "../../../testkit/time/eventually.ts";
+import { RunningProvisioner } from "../../../testkit/programs/RunningProvisioner.ts";
+import manifest from "../../../package.json" with { type: "json" };
+import { type CommandBlock, readCommandBlocks, readQuotedCommands } from "./readCommandBlocks.ts";
+import { runCommands } from "./runCommands.ts";
+
+const pages = [
+  "docs/quick-start.md",
+  "docs/reference.md",
+  "docs/operator.md",
+  "docs/statefulset.md",
+  "README.md",
+  "charts/stellar-peer-discovery/README.md",
+  "docs/upgrade.md",
+  "docs/cli.md",
+  "docs/uninstall.md",
+];
+
+const install =
+  "helm install stellar-peer-discovery charts/stellar-peer-discovery --namespace stellar-system --create-namespace --set global.imageRegistry=registry.example";
+
+const plane = await useControlPlane(import.meta.url, { alone: true });
+
+async function read(page: string): Promise<readonly CommandBlock[]> {
+  return readCommandBlocks(page, await readFile(new URL(`../../../${page}`, import.meta.url), "utf8"));
+}
+
+/** Why a block is not run here. npm commands need the registry, or would run this test again. */
+function whyNot({ needs, commands }: CommandBlock): string | false {
+  if (needs === "agents") return "run by quickStart.control-plane.test.ts";
+  if (needs !== undefined) return `needs ${needs === "network" ? "the network" : "nodes and controllers"}`;
+  return /^npm /m.test(commands) && "npm test and npm run demo are run by themselves";
+}
+
+function adminConnection(): KubeConnection {
+  const { url, ca, token } = plane;
+  return {
+    server: new URL(url),
+    credentials: async () => ({ tls: { ca }, headers: { authorization: `Bearer ${token}` } }),
+    invalidate: () => undefined,
+  };
+}
+
+/** The documented output appears only after the provisioner has done its work. */
+async function run({ commands, sees }: CommandBlock): Promise<void> {
+  const text = commands
+    .replaceAll(/\bNAMESPACE\b/g, "example")
+    .replaceAll(/\bFULLNAME\b/g, "stellar-peer-discovery")
+    .replaceAll(/\$?\bREGISTRY\b/g, "registry.example");
+  if (sees.length === 0) {
+    await runCommands(plane, text);
+    return;
+  }
+  await eventually(`${sees.join(", ")} in what ${text} prints`, 60_000, async () => {
+    const printed = await runCommands(plane, text);
+    return sees.every((word) => printed.includes(word));
+  });
+}
+
+/** Fills in a quoted command's placeholders. A command without arguments runs with `--help`. */
+function complete(command: string): string {
+  const whole = command
+    .replaceAll(/\bNAMESPACE\b/g, "stellar")
+    .replaceAll(/\bPOD\b/g, "alpha-0")
+    .replaceAll(/\bNAME\b/g, "alpha")
+    .replaceAll(/\bFILE\b/g, "examples/namespace.yaml");
+  // The next command is about that pod, too.
+  if (/ delete pod /.test(whole)) return `${whole} --dry-run=server`;
+  if (/^\w+ ([\w-]+|rollout restart)$/.test(whole)) return `${whole} --help`;
+  // The dashboard serves until Ctrl-C; test/cli/dashboard runs it.
+  if (whole.startsWith("kubectl stellar-peers dashboard")) return `${whole} --help`;
+  // Without a terminal, rollout only acts with --yes.
+  if (whole.startsWith("kubectl stellar-peers rollout")) return `${whole} --dry-run || [ $? = 1 ]`;
+  // Exit code 1 is a valid result: the command found a problem in this cluster.
+  return whole.startsWith("kubectl stellar-peers ") ? `${whole} || [ $? = 1 ]` : whole;
+}
+
+/** Two linked clusters; here both contexts point to the same cluster. */
+const linked = `
+for context in east west; do
+  kubectl config set-context $context --cluster="$(kubectl config view -o 'jsonpath={.clusters[0].name}')" \\
+    --user="$(kubectl config view -o 'jsonpath={.users[0].name}')"
+done
+kubectl -n stellar-system create secret generic stellar-peers-link-east
+kubectl -n stellar-system create serviceaccount stellar-peers-reader-west`;
+
+describe("the commands of the documentation", { skip: plane.skip }, () => {
+  let api: HttpKubeApi;
+  let provisioner: RunningProvisioner;
+
+  before(async () => {
+    if (plane.skip) return;
+    api = new HttpKubeApi({ connection: adminConnection(), clock: systemClock });
+    const peersNamespace = "stellar-system";
+    // Images are neither built nor pushed here.
+    await mkdir(join(plane.directory, ".local/bin"), { recursive: true });
+    await writeFile(join(plane.directory, ".local/bin/docker"), "#!/bin/sh\n", { mode: 0o755 });
+    for (const namespace of [peersNamespace, "example"])
+      await runCommands(plane, `kubectl create namespace ${namespace}`);
+    const clusterRole = "stellar-peer-discovery-agent";
+    provisioner = new RunningProvisioner({ api, peersNamespace, clusterRole, namespaceLabels: {} });
+  });
+  after(async () => {
+    if (plane.skip) return;
+    await provisioner.stop();
+    api.close();
+  });
+
+  for (const page of pages) {
+    describe(page, async () => {
+      const blocks = await read(page);
+      it("has blocks that can be run here", () => assert.ok(blocks.some((block) => !whyNot(block))));
+      for (const block of blocks) {
+        if (
+          block === blocks.find((one) => !whyNot(one)) &&
+          /^\s*helm (upgrade|uninstall)/.test(block.commands)
+        )
+          it("is about a release that is there", async () => void (await runCommands(plane, install)));
+        if (!whyNot(block)) it(`line ${block.line}: ${block.commands.split("\n")[0]}`, () => run(block));
+      }
+      it("leaves no release behind", async () => {
+        const names = await runCommands(plane, "helm list --all-namespaces --short");
+        if (names.trim() === "") return;
+        await runCommands(plane, "helm uninstall stellar-peer-discovery --namespace stellar-system");
+      });
+    });
+  }
+
+  describe("quoted in a sentence", async () => {
+    const commands = new Set<string>();
+    for await (const page of glob(["*.md", "{charts,docs,examples}/**/*.md"]))
+      for (const command of readQuotedCommands(await readFile(page, "utf8"))) commands.add(command);
+
+    before(async () => {
+      const files = ["namespace", "trial-validators"].map((name) => `-f examples/${name}.yaml`).join(" ");
+      const account = "kubectl -n stellar create serviceaccount default || true";
+      await runCommands(
+        plane,
+        `kubectl apply ${files}\n${account}\nkubectl -n stellar run alpha-0 --image=core\n${linked}`,
+      );
+    });
+
+    for (const command of commands) {
+      const [, script] = /^npm run ([\w:-]+)/.exec(command) ?? [];
+      if (script !== undefined) it(command, () => assert.ok(script in manifest.scripts));
+      // `kubectl exec` needs a node.
+      else if (!/^(np[mx]|kubectl exec) /.test(command))
+        it(command, async () => void (await runCommands(plane, complete(command))));
+    }
+  });
+});

@@ -1,0 +1,32 @@
+import assert from "node:assert/strict";
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { it } from "node:test";
+import { fileURLToPath } from "node:url";
+import { Report } from "../../tools/demo/Report.ts";
+import { runSteps } from "../../tools/demo/steps.ts";
+import { MemoryPlane } from "../../testkit/cluster/planes.ts";
+import { Stage } from "../../testkit/cluster/Stage.ts";
+import { FakeCores } from "../../testkit/core/StageCore.ts";
+
+const path = (relative: string): string => fileURLToPath(new URL(relative, import.meta.url));
+
+it("the built webhook and agents do the main job, from the label to the killed leader", async () => {
+  const directory = await mkdtemp(join(tmpdir(), "main-job-"));
+  const plane = await MemoryPlane.open({ rendered: path("../charts/golden/default.yaml"), directory });
+  const place = { namespace: "stellar", dist: path("../../dist"), directory };
+  const stage = await Stage.open({ plane, cores: new FakeCores(), ...place });
+  try {
+    const output: string[] = [];
+    const report = new Report({ write: (text) => output.push(text) });
+    await runSteps(stage, report, path("../../examples"));
+    const failed = report.results.filter(({ passed }) => !passed).map(({ step }) => step);
+    assert.deepEqual(failed, [], output.join(""));
+    assert.ok(report.results.length > 0);
+  } finally {
+    await stage.close();
+    await plane.close();
+    await rm(directory, { recursive: true, force: true });
+  }
+});

@@ -1,0 +1,157 @@
+import assert from "node:assert/strict";
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import type { TestContext } from "node:test";
+import { setTimeout as delay } from "node:timers/promises";
+import { type ClusterApi, openCluster } from "../../../cli/cluster/openCluster.ts";
+import { assessStatus } from "../../../cli/status/assessStatus.ts";
+import { observeStatus } from "../../../cli/status/observeStatus.ts";
+import type { Status } from "../../../cli/status/Status.ts";
+import { names } from "../../../lib/contract/names.ts";
+import { parsePeerDocument } from "../../../lib/contract/parsePeerDocument.ts";
+import type { ConfigMap } from "../../../lib/kube/KubeObject.ts";
+import { systemClock } from "../../../lib/runtime/Clock.ts";
+import { isCanonical } from "../../../webhook/provision/plan/list/listIntegrity.ts";
+import { RecordedTerminal } from "../../../testkit/programs/RecordedTerminal.ts";
+import { type ControlPlane, useControlPlane } from "../../../testkit/api/control-plane/useControlPlane.ts";
+import { eventually, longPatience } from "../../../testkit/time/eventually.ts";
+import { peersObjects } from "../../../testkit/api/peersObjects.ts";
+import { RealPlane } from "../../../testkit/cluster/planes.ts";
+import { Installation, release } from "./Installation.ts";
+import { everyone, MixedFleet, namespace, validators } from "./MixedFleet.ts";
+
+/** Retries an assertion, with pauses that leave the processor to the programs under test. */
+export async function holds(what: string, assertion: () => Promise<void>): Promise<void> {
+  await eventually(what, longPatience, async () => {
+    await assertion().catch(async (error: unknown) => {
+      await delay(200);
+      throw error;
+    });
+    return true;
+  });
+}
+
+/** An installation and its validators on an API server of their own. */
+export class UpgradeScene {
+  readonly control: ControlPlane;
+  readonly plane: RealPlane;
+  readonly installation: Installation;
+  readonly fleet: MixedFleet;
+  readonly #test: TestContext;
+
+  private constructor(test: TestContext, control: ControlPlane, directory: string) {
+    this.#test = test;
+    this.control = control;
+    this.plane = new RealPlane(control);
+    this.installation = new Installation(control, this.plane, directory);
+    this.fleet = new MixedFleet(this.plane, directory);
+  }
+
+  static async play(test: TestContext, scenario: (scene: UpgradeScene) => Promise<void>): Promise<void> {
+    const control = await useControlPlane(import.meta.url, { alone: "fresh" });
+    if (control.skip) return test.skip(control.skip);
+    const directory = await mkdtemp(join(tmpdir(), "upgrade-"));
+    const scene = new UpgradeScene(test, control, directory);
+    try {
+      await scenario(scene);
+    } finally {
+      await Promise.all([scene.fleet.close(), scene.installation.close()]);
+      await scene.plane.close();
+      await rm(directory, { recursive: true, force: true });
+    }
+  }
+
+  /** Runs one step of a scenario. A failure names the step and includes the programs' warnings. */
+  async step(name: string, act: () => Promise<void>): Promise<void> {
+    const start = performance.now();
+    await act().catch((cause: unknown) => {
+      const complaints = [...this.installation.complaints().slice(-5), ...this.fleet.complaints()];
+      throw new Error([`failed: ${name}`, ...complaints].join("\n"), { cause });
+    });
+    this.#test.diagnostic(`${name} (${((performance.now() - start) / 1000).toFixed(1)} s)`);
+  }
+
+  async list(place: string = names.namespace): Promise<ConfigMap> {
+    return this.plane.api.get<ConfigMap>({ ...peersObjects.configMap, namespace: place }, this.fleet);
+  }
+
+  /** Identifies what must outlive every upgrade and rollback: objects that are never recreated, the CA and links. */
+  async stored(): Promise<unknown> {
+    const columns = "custom-columns=KIND:.kind,NAME:.metadata.name,UID:.metadata.uid";
+    const get = (...args: string[]): Promise<string> =>
+      this.control.kubectl(["get", "-n", names.namespace, ...args]);
+    return {
+      list: [(await this.list()).metadata.uid, (await this.list(namespace)).metadata.uid],
+      objects: await get("leases,certificates.cert-manager.io", "-o", columns).catch(() =>
+        get("leases", "-o", columns),
+      ),
+      secrets: await get("secrets", "-l", "owner!=helm", "-o", "jsonpath={.items[*]['metadata.uid','data']}"),
+      trusted: await get(
+        "mutatingwebhookconfiguration",
+        release,
+        "-o",
+        "jsonpath={..caBundle}{..inject-ca-from}",
+      ),
+    };
+  }
+
+  /** `status` of this tree. It asks agents on loopback, which the API server refuses to proxy to. */
+  async status(): Promise<Status> {
+    const { api } = openCluster({ kubeconfig: this.control.kubeconfig }, new RecordedTerminal());
+    const proxyPod: ClusterApi["proxyPod"] = async ({ port }, path, { signal }) =>
+      (await fetch(`http://127.0.0.1:${port}${path}`, { signal })).json();
+    try {
+      const question = { clock: systemClock, signal: this.fleet.signal };
+      return assessStatus(await observeStatus(Object.assign(api, { proxyPod }), question));
+    } finally {
+      api.close();
+    }
+  }
+
+  /** The list and its copy have every current address, and all validators are connected. */
+  async connects(): Promise<void> {
+    const address = (name: keyof typeof validators): string => this.fleet.get(name).core.address;
+    await holds("the list is current, and all are connected", async () => {
+      const [list, copy] = [await this.list(), await this.list(namespace)];
+      const parsed = parsePeerDocument(list.data ?? {});
+      assert.ok(parsed.ok && isCanonical(list), "the list opens whole");
+      const listed = parsed.document.peers.map(({ peerString }) => peerString);
+      assert.deepEqual(listed.toSorted(), everyone.map(address).toSorted());
+      assert.deepEqual(copy.data, list.data);
+      for (const name of everyone)
+        assert.deepEqual(await this.fleet.get(name).core.connected(), [address(validators[name].peer)], name);
+    });
+  }
+
+  /** Also, each agent plans its peer, so that no connection is the other side's work alone, and `status` says so. */
+  async isWell(): Promise<void> {
+    await this.connects();
+    await holds("status is right", async () => {
+      const { agents, findings } = await this.status();
+      const leader = await this.fleet.leader();
+      assert.deepEqual(
+        agents.map((agent) =>
+          agent.answers
+            ? [agent.pod, agent.version, agent.leading, agent.planned, agent.connected, agent.confirmed]
+            : agent,
+        ),
+        everyone
+          .toSorted()
+          .map((name) => [
+            `${namespace}/${name}-0`,
+            this.fleet.get(name).build.version,
+            name === leader,
+            1,
+            1,
+            true,
+          ]),
+      );
+      // The webhook runs on loopback here, which `status` notes.
+      assert.deepEqual(
+        findings.filter(({ detail }) => !detail.includes("called by URL")),
+        [],
+      );
+    });
+  }
+}

@@ -1,0 +1,64 @@
+#!/usr/bin/env bash
+# image.sh pause | node | core: builds the sandbox image, a base of Node 26 for the product's images, or an image of the
+# Core that STELLAR_CORE_BIN names, as $CLUSTER_DIR/images/….tar.
+set -euo pipefail
+. "$(dirname "$0")/settings.sh"
+work=$CLUSTER_DIR/build/$1
+mkdir -p "$work/root" "$images" "$CLUSTER_DIR/buildah"
+store="--root $CLUSTER_DIR/buildah/root --runroot $CLUSTER_DIR/buildah/run --storage-driver overlay"
+
+build() { # IMAGE FILE: what is in $work, by the instructions on standard input
+  cat >"$work/Containerfile"
+  # shellcheck disable=SC2086
+  buildah $store bud -q --isolation chroot -t "$1" "$work" >/dev/null
+  rm -f "$images/$2.tar"
+  # shellcheck disable=SC2086
+  buildah $store push -q "$1" "docker-archive:$images/$2.tar:$1"
+}
+
+case $1 in
+pause)
+  gcc -Os -static -s -x c -o "$work/root/pause" - <<'C'
+#include <signal.h>
+#include <stdlib.h>
+#include <sys/wait.h>
+#include <unistd.h>
+static void end(int number) { (void)number; _exit(0); }
+static void reap(int number) { (void)number; while (waitpid(-1, NULL, WNOHANG) > 0) ; }
+int main(void) {
+  signal(SIGINT, end);
+  signal(SIGTERM, end);
+  signal(SIGCHLD, reap);
+  for (;;) pause();
+}
+C
+  printf 'FROM scratch\nCOPY root /\nUSER 65535:65535\nENTRYPOINT ["/pause"]\n' | build "$pause_image" pause
+  ;;
+node)
+  # Node as npm brought it for the tests, with the libraries of this machine that it needs.
+  node=$(readlink -f "$(dirname "$0")/../../../node_modules/.bin/node")
+  mkdir -p "$work"/root/{etc,tmp,proc,sys,dev,home/nonroot,usr/local/bin}
+  chmod 1777 "$work/root/tmp"
+  chown 65532:65532 "$work/root/home/nonroot"
+  install -m755 "$node" "$work/root/usr/local/bin/node"
+  for library in $(ldd "$node" | grep -o '/[^ ]*'); do install -D -m755 "$(readlink -f "$library")" "$work/root$library"; done
+  printf 'root:x:0:0:root:/root:/sbin/nologin\nnonroot:x:65532:65532:nonroot:/home/nonroot:/sbin/nologin\n' >"$work/root/etc/passwd"
+  printf 'root:x:0:\nnonroot:x:65532:\n' >"$work/root/etc/group"
+  echo 'hosts: files dns' >"$work/root/etc/nsswitch.conf"
+  printf 'FROM scratch\nCOPY root /\nENV PATH=/usr/local/bin NODE_ENV=production\nUSER 65532:65532\nWORKDIR /home/nonroot\nENTRYPOINT ["node"]\n' | build "$node_image" node
+  ;;
+core)
+  # With the programs that its pods and its configuration call, and the libraries of this machine that all need.
+  [ -x "${STELLAR_CORE_BIN:-}" ] || die "STELLAR_CORE_BIN must name a stellar-core"
+  mkdir -p "$work"/root/{bin,tmp}
+  chmod 1777 "$work/root/tmp"
+  add() { # NAME FILE
+    install -m755 "$2" "$work/root/bin/$1"
+    for library in $(ldd "$2" | grep -o '/[^ ]*'); do install -D -m755 "$(readlink -f "$library")" "$work/root$library"; done
+  }
+  add stellar-core "$STELLAR_CORE_BIN"
+  for program in sh sleep cp; do add "$program" "$(type -P "$program")"; done
+  printf 'FROM scratch\nCOPY root /\nENV PATH=/bin\nUSER 10000:10000\n' | build "$core_image" core
+  ;;
+*) die "image.sh pause | node | core" ;;
+esac

@@ -1,0 +1,204 @@
+/** `npm run demo`: demonstrates the main use case. */
+import { mkdtemp, rm } from "node:fs/promises";
+import { networkInterfaces, tmpdir } from "node:os";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { parseArgs } from "node:util";
+import { lineProgress, prepareBinaries } from "../../testkit/api/control-plane/binaries.ts";
+import { startControlPlane } from "../../testkit/api/control-plane/startControlPlane.ts";
+import { RealCores } from "../../testkit/core/real/RealCores.ts";
+import { runCommand } from "../../testkit/process/runCommand.ts";
+import { MemoryPlane, type Plane, RealPlane } from "../../testkit/cluster/planes.ts";
+import type { LinkedStage } from "../../testkit/cluster/LinkedStage.ts";
+import { Stage } from "../../testkit/cluster/Stage.ts";
+import { FakeCores, type StageCore, type StageCores } from "../../testkit/core/StageCore.ts";
+import { clusterNames, openClusters, runClusterSteps } from "./clusters.ts";
+import { sampleCommands } from "./sampleCommands.ts";
+import { Report } from "./Report.ts";
+import { runRolloutStep } from "./rolloutStep.ts";
+import { runFaults, runSteps } from "./steps.ts";
+
+const help = `Usage: npm run demo -- [options]
+
+Plays the main job with the real webhook and real agents, and prints what each step
+changed and how long it took. Takes about a minute. Exit code 0 if every step passed.
+
+  --keep                 leave everything running at the end, to look around; Ctrl-C ends it
+  --faults               two steps more: the list broken by hand, three of four suspended; takes two minutes more
+  --control-plane=KIND   memory (default: needs nothing but Node) or real (kube-apiserver and etcd, built once with Go)
+  --injection=WAY        webhook (default) or policy: the real API server adds the agents itself
+  --clusters=NUMBER      2 to 5 clusters, each with a validator, that link to each other; in memory
+  --help                 this text
+
+With STELLAR_CORE_BIN, the path of a stellar-core, the validators are real ones, in a private network on the loopback
+interface; not with a real control plane, since no endpoint of Kubernetes may have a loopback address.
+`;
+
+interface Options {
+  readonly keep: boolean;
+  readonly faults: boolean;
+  readonly kind: Plane["kind"];
+  readonly injection: Plane["injection"];
+  readonly clusters: number;
+}
+
+/** Returns the options, an error message, or an empty string if the user asks for help. */
+function readOptions(): Options | string {
+  try {
+    const { values } = parseArgs({
+      options: {
+        keep: { type: "boolean", default: false },
+        faults: { type: "boolean", default: false },
+        "control-plane": { type: "string" },
+        injection: { type: "string", default: "webhook" },
+        clusters: { type: "string", default: "1" },
+        help: { type: "boolean", default: false },
+      },
+    });
+    const { injection, keep, faults } = values;
+    const kind = values["control-plane"] ?? (injection === "policy" ? "real" : "memory");
+    if (values.help) return "";
+    if (kind !== "memory" && kind !== "real")
+      return `--control-plane is ${JSON.stringify(kind)}, allowed are memory and real`;
+    if (injection !== "webhook" && injection !== "policy")
+      return `--injection is ${JSON.stringify(injection)}, allowed are webhook and policy`;
+    if (kind === "memory" && injection === "policy")
+      return "--injection=policy goes with --control-plane=real: only a real API server has such policies";
+    if (kind === "real" && process.env["STELLAR_CORE_BIN"])
+      return "STELLAR_CORE_BIN goes with --control-plane=memory: kube-apiserver takes no loopback address for an endpoint";
+    const clusters = Number(values.clusters);
+    if (!Number.isInteger(clusters) || clusters < 1 || clusters > clusterNames.length)
+      return `--clusters is ${JSON.stringify(values.clusters)}, allowed are 1 to ${clusterNames.length}`;
+    return { keep, faults, kind, injection, clusters };
+  } catch (error) {
+    return error instanceof Error ? error.message : String(error);
+  }
+}
+
+const rendered = fileURLToPath(new URL("../../test/charts/golden/default.yaml", import.meta.url));
+
+const folder = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
+
+/** An external address of this machine: loopback addresses can't be mirrored between clusters. */
+function outerAddress(): string {
+  const found = Object.values(networkInterfaces()).flatMap((addresses = []) => addresses);
+  const outer = found.find(({ family, internal }) => family === "IPv4" && !internal);
+  if (!outer) throw new Error("real Cores in several clusters need an IPv4 address besides the loopback one");
+  return outer.address;
+}
+
+/** Real Cores if STELLAR_CORE_BIN is set, otherwise fakes. The first Cores form the quorum. */
+async function openCores({ clusters }: Options, directory: string): Promise<StageCores<StageCore>> {
+  const binary = process.env["STELLAR_CORE_BIN"];
+  if (!binary) return new FakeCores();
+  const several = clusters > 1;
+  return RealCores.open({
+    binary,
+    directory: join(directory, "cores"),
+    quorum: several
+      ? clusterNames.slice(0, clusters).map((name) => `${name}-0`)
+      : ["alpha-0", "beta-0", "gamma-0"],
+    ...(several && { host: outerAddress() }),
+  });
+}
+
+/** Starts the demo's control plane. Rejects with instructions if a real control plane is unavailable. */
+async function openPlane({ kind, injection }: Options, directory: string, report: Report): Promise<Plane> {
+  if (kind === "memory") return MemoryPlane.open({ rendered, directory, name: "demo" });
+  const binaries = await prepareBinaries(
+    process.env,
+    lineProgress((line) => report.say(line)),
+  );
+  if (binaries === undefined)
+    throw new Error("there is no control plane: install Go 1.26 to build one, or set KUBEBUILDER_ASSETS");
+  const { running, close } = await report.during("kube-apiserver starts", startControlPlane(binaries));
+  return new RealPlane(running, { injection, close });
+}
+
+/** Resolves when the demo receives a signal to stop, or its stdout is closed. */
+async function interruption(): Promise<void> {
+  let first = Infinity;
+  return new Promise((resolve) => {
+    process.stdout.on("error", () => resolve());
+    // ManagedProcess counts on SIGINT and SIGHUP.
+    for (const signal of ["SIGINT", "SIGHUP", "SIGTERM"] as const)
+      process.on(signal, () => {
+        // npm passes Ctrl-C on although the terminal has sent it already.
+        if (performance.now() - first > 1000) process.exit(130);
+        first = Math.min(first, performance.now());
+        resolve();
+      });
+  });
+}
+
+async function play(report: Report, options: Options): Promise<number> {
+  const interrupted = interruption();
+  const directory = await mkdtemp(join(tmpdir(), "stellar-peer-demo-"));
+  let plane: Plane | undefined;
+  let stage: Stage | undefined;
+  let linked: readonly LinkedStage[] = [];
+  let passed: boolean | undefined;
+  const runClusters = async (count: number): Promise<void> => {
+    report.say(`Starting ${count} in-memory API servers and webhooks …`);
+    const cores = await openCores(options, directory);
+    const opening = openClusters({ cores, count, rendered, dist: folder("../../dist"), directory });
+    linked = await report.during("until the webhooks are ready", opening);
+    await runClusterSteps(linked, report);
+    passed = report.summarize();
+    if (options.keep) await interrupted;
+  };
+  const run = async (): Promise<void> => {
+    report.say("Building the agent, the webhook and the command line …");
+    const build = [process.execPath, "tools/build/main.ts"];
+    await report.during(
+      "until they are built",
+      runCommand(build, { cwd: folder("../.."), timeout: 600_000 }),
+    );
+    if (options.clusters > 1) return runClusters(options.clusters);
+    const server = options.kind === "real" ? "kube-apiserver and etcd" : "the in-memory API server";
+    report.say(`Starting ${server} and the webhook …`);
+    plane = await openPlane(options, directory, report);
+    const cores = await openCores(options, directory);
+    const place = { namespace: "stellar", dist: folder("../../dist"), directory };
+    stage = await report.during("until the webhook is ready", Stage.open({ plane, cores, ...place }));
+    await runSteps(stage, report, folder("../../examples"));
+    await runRolloutStep(stage, report, folder("../../dist/cli.js"));
+    if (options.faults) await runFaults(stage, report);
+    passed = report.summarize();
+    if (!options.keep) return;
+    report.say("\nEverything goes on running. In another terminal:\n");
+    for (const command of sampleCommands(stage, folder("../../dist/cli.js"))) report.command(command);
+    report.say(`\nLogs of all programs are in ${directory}`);
+    report.say("Ctrl-C ends everything and cleans up.");
+    await interrupted;
+  };
+  try {
+    await Promise.race([run(), interrupted.then(() => passed ?? report.mute())]);
+  } catch (error) {
+    passed = false;
+    throw error;
+  } finally {
+    await Promise.all(linked.map((each) => each.close()));
+    await stage?.close();
+    await plane?.close();
+    if (passed === false) report.say(`Logs of all programs are in ${directory}`);
+    else await rm(directory, { recursive: true, force: true });
+  }
+  return passed === undefined ? 130 : passed ? 0 : 1;
+}
+
+const options = readOptions();
+
+if (typeof options === "string") {
+  process.stdout.write(options === "" ? help : `${options}\n\n${help}`);
+  process.exit(options === "" ? 0 : 2);
+}
+
+try {
+  process.exit(await play(new Report(process.stdout, process.env), options));
+} catch (error) {
+  process.stderr.write(
+    `The demo could not be played: ${error instanceof Error ? error.message : String(error)}\n`,
+  );
+  process.exit(1);
+}

@@ -1,0 +1,101 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdtemp, rm } from "node:fs/promises";
+import { availableParallelism, tmpdir } from "node:os";
+import { join, resolve } from "node:path";
+import { pipeline } from "node:stream/promises";
+import { run } from "node:test";
+import { spec } from "node:test/reporters";
+import { parseArgs } from "node:util";
+import { describeNeeds } from "./describeNeeds.ts";
+import { sharePlanes, withoutPlanes } from "./sharePlanes.ts";
+import { shareProcesses } from "./shareProcesses.ts";
+import { skippedTests } from "./skippedTests.ts";
+import { findTests, isIntegration, needsControlPlane } from "./tiers.ts";
+
+/** Adds to Node's test runner what it can't do: build first, and share processes and control planes among files. */
+
+const help = `npm test [-- OPTIONS FILE…]
+npm run test:integration [-- OPTIONS FILE…]
+
+Both build dist/ and run the tests of their tier, or the files named.
+npm test needs only Node, and runs npm run check, too.
+npm run test:integration runs *.control-plane.test.ts and *.integration.test.ts, and first says what they need.
+With CI=true, a skipped test is a failure.
+
+  --no-check          without npm run check
+  --no-control-plane  skip the tests that need a kube-apiserver
+  --help              print this
+`;
+
+/** More processes than processors, because the slow tests mostly wait. */
+const concurrency = Math.min(2 * availableParallelism(), 8);
+
+/** Ends a file that hangs. It says nothing about speed. */
+const timeout = 30 * 60_000;
+
+/** Slow files start first, each in its own process. */
+const isSlow = (file: string): boolean => isIntegration(file) || file.startsWith("test/system/mainJob");
+
+const say = (line: string): void => console.log(`# ${line}`);
+
+async function runScript(name: string): Promise<boolean> {
+  const [code] = await once(spawn("npm", ["run", "--silent", name], { stdio: "inherit" }), "close");
+  say(`npm run ${name}: ${code === 0 ? "passed" : "FAILED"}`);
+  return code === 0;
+}
+
+async function runTests(files: readonly string[], directory: string): Promise<boolean> {
+  const interrupted = new AbortController();
+  process.once("SIGINT", () => interrupted.abort());
+  const { slow = [], quick = [] } = Object.groupBy(files, (file) => (isSlow(file) ? "slow" : "quick"));
+  const processes = [
+    ...slow.map((file) => resolve(file)),
+    ...(await shareProcesses(quick, 2 * concurrency, directory)),
+  ];
+  const tests = run({ files: processes, concurrency, timeout, signal: interrupted.signal });
+  const skipped = skippedTests(tests);
+  let passed = false;
+  tests.on("test:summary", ({ file, success }) => {
+    if (file === undefined) passed = success;
+  });
+  await pipeline(tests, new spec(), process.stdout, { end: false });
+  for (const line of skipped) say(`skipped: ${line}`);
+  return passed && !(skipped.length > 0 && process.env["CI"] === "true");
+}
+
+async function main(): Promise<boolean> {
+  const flag = { type: "boolean", default: false } as const;
+  const options = { integration: flag, "no-check": flag, "no-control-plane": flag, help: flag };
+  const { values, positionals } = parseArgs({ options, allowPositionals: true });
+  if (values.help) {
+    console.log(help);
+    return true;
+  }
+  if (values.integration) for (const line of await describeNeeds(process.env)) say(line);
+  if (!(await runScript("build"))) return false;
+  const files = positionals.length > 0 ? positionals : findTests(values.integration);
+  const directory = await mkdtemp(join(tmpdir(), "test-run-"));
+  let planes = withoutPlanes(
+    values["no-control-plane"] ? "--no-control-plane" : "not a *.control-plane.test.ts",
+  );
+  try {
+    if (files.some(needsControlPlane) && !values["no-control-plane"])
+      planes = await sharePlanes(directory, say);
+    const scratch = { TMPDIR: directory, NODE_COMPILE_CACHE: join(directory, "compiled") };
+    Object.assign(process.env, planes.environment, scratch);
+    const checked = values.integration || values["no-check"] || (await runScript("check"));
+    const passed = await runTests(files, directory);
+    say(`${checked ? "" : "npm run check FAILED, see above; "}${process.uptime().toFixed(0)} s in all`);
+    return checked && passed;
+  } finally {
+    await planes.close();
+    await rm(directory, { recursive: true, force: true, maxRetries: 5 });
+  }
+}
+
+const passed = await main().catch((error: unknown) => {
+  console.error(error instanceof Error ? error.message : error);
+  return false;
+});
+process.exitCode = passed ? 0 : 1;
