@@ -2,26 +2,26 @@ import { ApiError } from "../lib/kube/ApiError.ts";
 import { exitCodes } from "../lib/runtime/exitCodes.ts";
 import { ConfigurationError } from "../lib/runtime/ConfigurationError.ts";
 import { version } from "../lib/runtime/version.ts";
-import type { Command } from "./Command.ts";
+import type { Command } from "./command/Command.ts";
 import { bugReportCommand } from "./bug-report/bugReportCommand.ts";
-import { chartCommand } from "./chartCommand.ts";
+import { chartCommand } from "./chart/chartCommand.ts";
 import { checkCommand } from "./check/checkCommand.ts";
 import { clusterOptions } from "./cluster/openCluster.ts";
-import { completeWords, completionCommand } from "./completionCommand.ts";
+import { completeWords, completionCommand } from "./help/completionCommand.ts";
 import { dashboardCommand } from "./dashboard/dashboardCommand.ts";
 import { explainCommand } from "./explain/explainCommand.ts";
-import { builtTopics, findingList, helpTopic, topicNames } from "./helpTopic.ts";
+import { builtTopics, findingList, helpTopic, topicNames } from "./help/helpTopic.ts";
 import { injectCommand } from "./inject/injectCommand.ts";
 import { linkCommand } from "./link/linkCommand.ts";
 import { rolloutCommand } from "./rollout/rolloutCommand.ts";
 import { statusCommand } from "./status/statusCommand.ts";
-import { logsCommand } from "./logsCommand.ts";
-import { suggest } from "./suggest.ts";
-import type { Terminal } from "./Terminal.ts";
-import { UsageError } from "./UsageError.ts";
-import { versionCommand } from "./versionCommand.ts";
-import { VisibleTerminal } from "./VisibleTerminal.ts";
-import { visibleLine } from "./visibleText.ts";
+import { logsCommand } from "./logs/logsCommand.ts";
+import { suggest } from "./command/suggest.ts";
+import type { Terminal } from "./terminal/Terminal.ts";
+import { UsageError } from "./command/UsageError.ts";
+import { versionCommand } from "./version/versionCommand.ts";
+import { VisibleTerminal } from "./terminal/VisibleTerminal.ts";
+import { visibleLine } from "./terminal/visibleText.ts";
 
 const commands: readonly Command[] = [
   checkCommand,

@@ -6,9 +6,9 @@ import type { Clock } from "../lib/runtime/Clock.ts";
 import type { Log } from "../lib/runtime/Log.ts";
 import { Notifier } from "../lib/runtime/Notifier.ts";
 import type { Random } from "../lib/runtime/Random.ts";
-import { readLimitRange } from "./inject/resources/LimitRange.ts";
-import type { NamespaceLimits } from "./inject/resources/findObstacles.ts";
-import { readResourceQuota } from "./inject/resources/ResourceQuota.ts";
+import { readLimitRange } from "../lib/inject/resources/LimitRange.ts";
+import type { NamespaceLimits } from "../lib/inject/resources/findObstacles.ts";
+import { readResourceQuota } from "../lib/inject/resources/ResourceQuota.ts";
 
 export interface WatchedLimitsOptions {
   readonly api: KubeApi;

@@ -2,8 +2,8 @@ import { annotations, labels, prefix } from "../lib/contract/names.ts";
 import { keptStamp } from "../lib/kube/CommonMetadata.ts";
 import type { ConfigMap } from "../lib/kube/KubeObject.ts";
 import { type FieldTree, type KeptFields, keptMetadata } from "../lib/kube/keepFields.ts";
-import { keepAgentVariables } from "./inject/changedSettings.ts";
-import { omittedAnnotationBytes } from "./inject/planInjection.ts";
+import { keepAgentVariables } from "../lib/inject/changedSettings.ts";
+import { omittedAnnotationBytes } from "../lib/inject/planInjection.ts";
 import { reduceCopy } from "./provision/plan/list/ListCopy.ts";
 
 /** Marks the mirror pod of a static pod. */

@@ -16,7 +16,11 @@ import {
   text,
 } from "../lib/contract/settings/settingKinds.ts";
 import { ConfigurationError } from "../lib/runtime/ConfigurationError.ts";
-import { findConflicts, type InjectionSettings, injectionVariables } from "./inject/injectionSettings.ts";
+import {
+  findConflicts,
+  type InjectionSettings,
+  injectionVariables,
+} from "../lib/inject/injectionSettings.ts";
 
 const hostNames = listOf(
   "DNS names or IP addresses, separated by commas",

@@ -3,17 +3,17 @@ import { ApiError } from "../../lib/kube/ApiError.ts";
 import { systemClock } from "../../lib/runtime/Clock.ts";
 import { type Cluster, clusterHelp, clusterOptions, openCluster } from "../cluster/openCluster.ts";
 import { PodAsker } from "../cluster/PodAsker.ts";
-import type { Command } from "../Command.ts";
-import { readOutputFormat, renderData } from "../OutputFormat.ts";
-import { parseOptions } from "../parseOptions.ts";
-import { renderFindings } from "../renderFindings.ts";
+import type { Command } from "../command/Command.ts";
+import { readOutputFormat, renderData } from "../command/OutputFormat.ts";
+import { parseOptions } from "../command/parseOptions.ts";
+import { renderFindings } from "../findings/renderFindings.ts";
 import { assessStatus } from "../status/assessStatus.ts";
 import { CoreSearch } from "../status/CoreSearch.ts";
 import { observeStatus, type StatusQuestion } from "../status/observeStatus.ts";
-import type { Terminal } from "../Terminal.ts";
-import { UsageError } from "../UsageError.ts";
-import { judge, verdictCodes } from "../Verdict.ts";
-import { visibleLine } from "../visibleText.ts";
+import type { Terminal } from "../terminal/Terminal.ts";
+import { UsageError } from "../command/UsageError.ts";
+import { judge, verdictCodes } from "../findings/Verdict.ts";
+import { visibleLine } from "../terminal/visibleText.ts";
 import { type Check, preChecks } from "./preChecks.ts";
 
 /** What `check --help` prints. */

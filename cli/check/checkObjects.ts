@@ -5,15 +5,15 @@ import { ApiError } from "../../lib/kube/ApiError.ts";
 import { CommonMetadata } from "../../lib/kube/CommonMetadata.ts";
 import { resourceNames } from "../../lib/kube/http/resourcePath.ts";
 import type { ClusterPod, KubeObject, NetworkPolicy, Wire } from "../../lib/kube/KubeObject.ts";
-import { isValidator } from "../../webhook/inject/Pod.ts";
-import { parseQuantity } from "../../webhook/inject/resources/Amounts.ts";
+import { isValidator } from "../../lib/inject/Pod.ts";
+import { parseQuantity } from "../../lib/inject/resources/Amounts.ts";
 import { objectId } from "../../webhook/provision/plan/ProvisionAction.ts";
 import { sampleObjects } from "../../webhook/provision/plan/sampleObjects.ts";
 import { webhookVariables } from "../../webhook/webhookSettings.ts";
 import { chooseInstallation, deployedVariables } from "../cluster/Installation.ts";
 import { observe } from "../cluster/observe.ts";
 import { observeInstallations } from "../cluster/observeInstallations.ts";
-import { type Finding, notVisible } from "../Finding.ts";
+import { type Finding, notVisible } from "../findings/Finding.ts";
 import type { Site } from "./checkAdmission.ts";
 
 const rbac = "rbac.authorization.k8s.io";

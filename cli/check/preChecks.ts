@@ -7,17 +7,17 @@ import {
   objectKey,
   type Wire,
 } from "../../lib/kube/KubeObject.ts";
-import { findCautions } from "../../webhook/inject/cautions.ts";
-import { injectionVariables } from "../../webhook/inject/injectionSettings.ts";
-import { isValidator } from "../../webhook/inject/Pod.ts";
-import { readPod } from "../../webhook/inject/readPod.ts";
+import { findCautions } from "../../lib/inject/cautions.ts";
+import { injectionVariables } from "../../lib/inject/injectionSettings.ts";
+import { isValidator } from "../../lib/inject/Pod.ts";
+import { readPod } from "../../lib/inject/readPod.ts";
 import { deployedSettings } from "../cluster/Installation.ts";
 import { observe, seenItems } from "../cluster/observe.ts";
 import { observeInstallations } from "../cluster/observeInstallations.ts";
 import type { DrainStatus } from "../drain/assessDrain.ts";
 import { observeServices } from "../drain/observeDrain.ts";
 import { hasUsualPeerPort, leadsToPeerPort, serviceFindings } from "../drain/serviceFindings.ts";
-import { type Finding, notVisible } from "../Finding.ts";
+import { type Finding, notVisible } from "../findings/Finding.ts";
 import { checkAdmission, type Site } from "./checkAdmission.ts";
 import { checkObjects } from "./checkObjects.ts";
 

@@ -5,7 +5,7 @@ import type { RequestOptions } from "node:https";
 import { text } from "node:stream/consumers";
 import type { Authenticator, Cluster } from "../../lib/kube/clientNode.ts";
 import type { Clock } from "../../lib/runtime/Clock.ts";
-import type { Terminal } from "../Terminal.ts";
+import type { Terminal } from "../terminal/Terminal.ts";
 import { SignInError } from "./SignInError.ts";
 
 /** `users[].user.exec` of a kubeconfig (client.authentication.k8s.io/v1). */

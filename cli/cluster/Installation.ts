@@ -1,6 +1,6 @@
 import type { ClusterPod, Deployment, WebhookConfiguration } from "../../lib/kube/KubeObject.ts";
 import { matchesSelector } from "../../lib/kube/matchesSelector.ts";
-import { type InjectionSettings, parseInjectionSettings } from "../../webhook/inject/injectionSettings.ts";
+import { type InjectionSettings, parseInjectionSettings } from "../../lib/inject/injectionSettings.ts";
 import type { Observed } from "./observe.ts";
 import type { InjectionPolicy, WebhookEntry } from "./observePolicies.ts";
 

@@ -1,5 +1,5 @@
 import { BlockList, isIP } from "node:net";
-import type { Terminal } from "../Terminal.ts";
+import type { Terminal } from "../terminal/Terminal.ts";
 
 function family(address: string): "ipv4" | "ipv6" {
   return isIP(address) === 6 ? "ipv6" : "ipv4";

@@ -1,5 +1,5 @@
-import { hasEnded } from "../../webhook/inject/Pod.ts";
-import { type Finding, notVisible } from "../Finding.ts";
+import { hasEnded } from "../../lib/inject/Pod.ts";
+import { type Finding, notVisible } from "../findings/Finding.ts";
 import { type Installation, injectsByPolicyAlone } from "./Installation.ts";
 import type { Observed } from "./observe.ts";
 import type { InjectionPolicy } from "./observePolicies.ts";

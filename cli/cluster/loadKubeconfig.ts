@@ -7,7 +7,7 @@ import { KubeConfig, type User } from "../../lib/kube/clientNode.ts";
 import type { KubeCredentials } from "../../lib/kube/KubeConnection.ts";
 import { loadKubeconfigFile } from "../../lib/kube/loadKubeConnection.ts";
 import { ConfigurationError } from "../../lib/runtime/ConfigurationError.ts";
-import type { Terminal } from "../Terminal.ts";
+import type { Terminal } from "../terminal/Terminal.ts";
 import type { ExecConfig } from "./ExecPlugin.ts";
 
 /** A user, including the fields that client-node drops. */

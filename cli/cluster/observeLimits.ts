@@ -1,8 +1,8 @@
 import type { CallOptions } from "../../lib/kube/KubeApi.ts";
 import type { KubeObject } from "../../lib/kube/KubeObject.ts";
-import type { NamespaceLimits } from "../../webhook/inject/resources/findObstacles.ts";
-import { readLimitRange } from "../../webhook/inject/resources/LimitRange.ts";
-import { readResourceQuota } from "../../webhook/inject/resources/ResourceQuota.ts";
+import type { NamespaceLimits } from "../../lib/inject/resources/findObstacles.ts";
+import { readLimitRange } from "../../lib/inject/resources/LimitRange.ts";
+import { readResourceQuota } from "../../lib/inject/resources/ResourceQuota.ts";
 import { observe, type Observed } from "./observe.ts";
 import type { ClusterApi } from "./openCluster.ts";
 

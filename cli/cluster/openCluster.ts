@@ -4,9 +4,9 @@ import type { Cluster as KubeconfigCluster } from "../../lib/kube/clientNode.ts"
 import { describeDropped } from "../../lib/kube/ObjectFilter.ts";
 import { ChangeFilter } from "../../lib/runtime/ChangeFilter.ts";
 import { systemClock } from "../../lib/runtime/Clock.ts";
-import type { Terminal } from "../Terminal.ts";
-import { UsageError } from "../UsageError.ts";
-import { visibleLine } from "../visibleText.ts";
+import type { Terminal } from "../terminal/Terminal.ts";
+import { UsageError } from "../command/UsageError.ts";
+import { visibleLine } from "../terminal/visibleText.ts";
 import { type ClientOptions, ClusterClient } from "./ClusterClient.ts";
 import { type ClusterAccess, type ClusterChoice, readKubeconfig } from "./readKubeconfig.ts";
 

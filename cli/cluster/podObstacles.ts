@@ -1,6 +1,6 @@
 import type { ClusterPod } from "../../lib/kube/KubeObject.ts";
 import { annotations, names } from "../../lib/contract/names.ts";
-import type { Finding } from "../Finding.ts";
+import type { Finding } from "../findings/Finding.ts";
 import { agentOf, type ContainerStatus, coreContainerOf, ownContainers, statusOf } from "./podContainers.ts";
 
 /** The kubelet's reasons for waiting on an image (Kubernetes 1.37, pkg/kubelet/images/types.go). */

@@ -3,7 +3,7 @@ import { readRecord, readText } from "../../lib/contract/readFields.ts";
 import type { KubeConnection } from "../../lib/kube/KubeConnection.ts";
 import { systemClock } from "../../lib/runtime/Clock.ts";
 import { ConfigurationError } from "../../lib/runtime/ConfigurationError.ts";
-import type { Terminal } from "../Terminal.ts";
+import type { Terminal } from "../terminal/Terminal.ts";
 import { chooseEntries, type ClusterChoice } from "./chooseEntries.ts";
 import { chooseProxy } from "./chooseProxy.ts";
 import { connectWith } from "./connectWith.ts";

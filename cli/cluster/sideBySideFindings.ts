@@ -1,5 +1,5 @@
 import { labels } from "../../lib/contract/names.ts";
-import type { Finding } from "../Finding.ts";
+import type { Finding } from "../findings/Finding.ts";
 import type { Installation } from "./Installation.ts";
 
 function labelsOf({ entry }: Installation): Readonly<Record<string, string>> {

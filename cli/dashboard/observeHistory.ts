@@ -5,7 +5,7 @@ import { systemClock } from "../../lib/runtime/Clock.ts";
 import { DeadlineError, withDeadline } from "../../lib/runtime/withDeadline.ts";
 import type { ClusterApi } from "../cluster/openCluster.ts";
 import { eventTime, readPodEvents } from "../cluster/podEvents.ts";
-import { readLogLine } from "../readLogLine.ts";
+import { readLogLine } from "../logs/readLogLine.ts";
 import type { PodHistory, HistoryLine } from "../page/Fleet.ts";
 
 type HistoryApi = Pick<ClusterApi, "list" | "lines">;

@@ -1,7 +1,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { platform } from "node:os";
-import type { Terminal } from "../Terminal.ts";
+import type { Terminal } from "../terminal/Terminal.ts";
 
 const commands: Partial<Record<NodeJS.Platform, readonly [string, ...string[]]>> = {
   darwin: ["open"],

@@ -1,6 +1,6 @@
 import { keysOf } from "../../lib/contract/QuorumSet.ts";
 import { type ClusterPod, objectKey } from "../../lib/kube/KubeObject.ts";
-import { hasCompleted, isValidator } from "../../webhook/inject/Pod.ts";
+import { hasCompleted, isValidator } from "../../lib/inject/Pod.ts";
 import { mayShareNetwork } from "../../webhook/provision/survey/podHealth.ts";
 import { seenItems } from "../cluster/observe.ts";
 import { splitNetworks } from "../rollout/splitNetworks.ts";

@@ -1,9 +1,9 @@
 import type { ClusterPod } from "../../lib/kube/KubeObject.ts";
-import { hasCompleted, wantsAgent } from "../../webhook/inject/Pod.ts";
+import { hasCompleted, wantsAgent } from "../../lib/inject/Pod.ts";
 import { seenItems } from "../cluster/observe.ts";
 import { isInjected } from "../cluster/podContainers.ts";
 import type { Explanation } from "../explain/renderExplanation.ts";
-import type { Finding } from "../Finding.ts";
+import type { Finding } from "../findings/Finding.ts";
 import type { StatusObservation } from "../status/StatusObservation.ts";
 import { describeSilence, type DrainNetwork, drainNetworks, silentValidators } from "./DrainNetwork.ts";
 import { describeSpare, evictionFindings, findingsForAnyBudget } from "./evictionFindings.ts";

@@ -1,6 +1,6 @@
 import { annotations } from "../../lib/contract/names.ts";
 import { objectKey } from "../../lib/kube/KubeObject.ts";
-import type { Finding } from "../Finding.ts";
+import type { Finding } from "../findings/Finding.ts";
 import { countSelected, type Coverage, coverageOf, isOperators, selects } from "./Coverage.ts";
 import { type DrainNetwork, listPods, listSome, type Member } from "./DrainNetwork.ts";
 import { type Budget, followsCore } from "./observeDrain.ts";

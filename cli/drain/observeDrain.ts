@@ -4,7 +4,7 @@ import { ApiError } from "../../lib/kube/ApiError.ts";
 import { type KeptKind, keptMetadata } from "../../lib/kube/keepFields.ts";
 import type { Collection } from "../../lib/kube/KubeApi.ts";
 import type { ClusterPod, KubeObject, Service, Wire } from "../../lib/kube/KubeObject.ts";
-import { hasCoreProbe } from "../../webhook/inject/readiness.ts";
+import { hasCoreProbe } from "../../lib/inject/readiness.ts";
 import type { Observed } from "../cluster/observe.ts";
 import type { ClusterApi } from "../cluster/openCluster.ts";
 import type { Workload } from "../rollout/observeOwner.ts";

@@ -1,5 +1,5 @@
 import type { KubeObject } from "../../lib/kube/KubeObject.ts";
-import type { Finding } from "../Finding.ts";
+import type { Finding } from "../findings/Finding.ts";
 import { type DrainNetwork, listPods, type Member } from "./DrainNetwork.ts";
 import { zoneLabel } from "./observeDrain.ts";
 

@@ -1,11 +1,11 @@
 import { annotations } from "../../lib/contract/names.ts";
 import { isSatisfied } from "../../lib/contract/QuorumSet.ts";
 import { type ClusterPod, objectKey } from "../../lib/kube/KubeObject.ts";
-import { readAgentOptions } from "../../webhook/inject/agentOptions.ts";
-import type { InjectionSettings } from "../../webhook/inject/injectionSettings.ts";
-import { findReadinessObstacle } from "../../webhook/inject/readiness.ts";
+import { readAgentOptions } from "../../lib/inject/agentOptions.ts";
+import type { InjectionSettings } from "../../lib/inject/injectionSettings.ts";
+import { findReadinessObstacle } from "../../lib/inject/readiness.ts";
 import { isInjected } from "../cluster/podContainers.ts";
-import type { Finding } from "../Finding.ts";
+import type { Finding } from "../findings/Finding.ts";
 import { membersOf, type Workload } from "../rollout/observeOwner.ts";
 import type { DrainNetwork } from "./DrainNetwork.ts";
 import { followsCore } from "./observeDrain.ts";

@@ -1,7 +1,7 @@
 import type { ClusterPod, Service } from "../../lib/kube/KubeObject.ts";
 import { matchesSelector } from "../../lib/kube/matchesSelector.ts";
-import { type CorePorts, corePortsOf, portNames, standardPorts } from "../../webhook/inject/corePorts.ts";
-import type { Finding } from "../Finding.ts";
+import { type CorePorts, corePortsOf, portNames, standardPorts } from "../../lib/inject/corePorts.ts";
+import type { Finding } from "../findings/Finding.ts";
 import { isOperators } from "./Coverage.ts";
 import { listSome } from "./DrainNetwork.ts";
 

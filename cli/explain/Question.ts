@@ -1,5 +1,5 @@
-import { type PodReference, readPodReference } from "../PodReference.ts";
-import { UsageError } from "../UsageError.ts";
+import { type PodReference, readPodReference } from "../command/PodReference.ts";
+import { UsageError } from "../command/UsageError.ts";
 import { readWorkloadReference, type WorkloadReference } from "./findWorkload.ts";
 
 export type Question =

@@ -1,10 +1,10 @@
 import { matchesSelector } from "../../lib/kube/matchesSelector.ts";
-import { findCautions } from "../../webhook/inject/cautions.ts";
-import type { InjectionContext, InjectionDecision } from "../../webhook/inject/InjectionDecision.ts";
-import { planInjection } from "../../webhook/inject/planInjection.ts";
-import { readPod } from "../../webhook/inject/readPod.ts";
-import { planPolicyInjection } from "../../webhook/policy/planPolicyInjection.ts";
-import { type NamespaceLimits, withoutUsage } from "../../webhook/inject/resources/findObstacles.ts";
+import { findCautions } from "../../lib/inject/cautions.ts";
+import type { InjectionContext, InjectionDecision } from "../../lib/inject/InjectionDecision.ts";
+import { planInjection } from "../../lib/inject/planInjection.ts";
+import { readPod } from "../../lib/inject/readPod.ts";
+import { planPolicyInjection } from "../../lib/policy/planPolicyInjection.ts";
+import { type NamespaceLimits, withoutUsage } from "../../lib/inject/resources/findObstacles.ts";
 import { describeSelector } from "../cluster/describeSelector.ts";
 import {
   chooseInstallation,
@@ -14,7 +14,7 @@ import {
 } from "../cluster/Installation.ts";
 import { installationFindings } from "../cluster/installationFindings.ts";
 import { sideBySideFindings } from "../cluster/sideBySideFindings.ts";
-import { type Finding, notVisible, sortFindings } from "../Finding.ts";
+import { type Finding, notVisible, sortFindings } from "../findings/Finding.ts";
 import { historyFinding } from "./historyFinding.ts";
 import { injectedFindings, readInjectedAgent } from "./injectedFindings.ts";
 import { nextSteps, restartAdvice } from "./nextSteps.ts";

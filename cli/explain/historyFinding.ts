@@ -3,7 +3,7 @@ import { readRecord } from "../../lib/contract/readFields.ts";
 import type { KubeObject, ManagedFields } from "../../lib/kube/KubeObject.ts";
 import { type Installation, injectsByPolicyAlone } from "../cluster/Installation.ts";
 import type { Observed } from "../cluster/observe.ts";
-import type { Finding } from "../Finding.ts";
+import type { Finding } from "../findings/Finding.ts";
 import { restartAdvice } from "./nextSteps.ts";
 
 function owns(entry: ManagedFields & { readonly fieldsV1?: unknown }, label: string): boolean {

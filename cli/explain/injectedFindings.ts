@@ -1,12 +1,12 @@
 import { isIpv4 } from "../../lib/contract/ipv4.ts";
 import { annotations, labels, names } from "../../lib/contract/names.ts";
 import type { ClusterPod } from "../../lib/kube/KubeObject.ts";
-import { describeOutdatedAgent } from "../../webhook/inject/describeOutdatedAgent.ts";
-import type { InjectionDecision } from "../../webhook/inject/InjectionDecision.ts";
-import type { InjectionSettings } from "../../webhook/inject/injectionSettings.ts";
-import { readPod } from "../../webhook/inject/readPod.ts";
+import { describeOutdatedAgent } from "../../lib/inject/describeOutdatedAgent.ts";
+import type { InjectionDecision } from "../../lib/inject/InjectionDecision.ts";
+import type { InjectionSettings } from "../../lib/inject/injectionSettings.ts";
+import { readPod } from "../../lib/inject/readPod.ts";
 import { findValidatorObstacle } from "../cluster/podObstacles.ts";
-import type { Finding } from "../Finding.ts";
+import type { Finding } from "../findings/Finding.ts";
 import { nextSteps, upgradeAdvice } from "./nextSteps.ts";
 
 interface InjectedAgent {

@@ -1,6 +1,6 @@
 import { annotations, labels } from "../../lib/contract/names.ts";
 import type { KubeObject } from "../../lib/kube/KubeObject.ts";
-import type { SkipReason } from "../../webhook/inject/InjectionDecision.ts";
+import type { SkipReason } from "../../lib/inject/InjectionDecision.ts";
 
 /** How to recreate a pod. `kubectl rollout restart` would take the next pod before this one has caught up. */
 export function restartAdvice(pod: KubeObject): string {

@@ -1,5 +1,5 @@
 import type { ClusterPod, KubeObject } from "../../lib/kube/KubeObject.ts";
-import type { NamespaceLimits } from "../../webhook/inject/resources/findObstacles.ts";
+import type { NamespaceLimits } from "../../lib/inject/resources/findObstacles.ts";
 import type { Installation } from "../cluster/Installation.ts";
 import { observe, type Observed } from "../cluster/observe.ts";
 import { observeInstallations } from "../cluster/observeInstallations.ts";

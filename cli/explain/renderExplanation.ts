@@ -1,7 +1,7 @@
-import type { Finding } from "../Finding.ts";
-import type { FindingCode } from "../findingCodes.ts";
-import { renderFindings } from "../renderFindings.ts";
-import { visibleLine } from "../visibleText.ts";
+import type { Finding } from "../findings/Finding.ts";
+import type { FindingCode } from "../findings/findingCodes.ts";
+import { renderFindings } from "../findings/renderFindings.ts";
+import { visibleLine } from "../terminal/visibleText.ts";
 
 /** Whether a pod has an agent, and why or why not. */
 export interface Explanation {

@@ -1,12 +1,12 @@
 import { ApiError } from "../../lib/kube/ApiError.ts";
 import type { CallOptions } from "../../lib/kube/KubeApi.ts";
 import type { KubeObject } from "../../lib/kube/KubeObject.ts";
-import type { Pod } from "../../webhook/inject/Pod.ts";
-import { readPod } from "../../webhook/inject/readPod.ts";
+import type { Pod } from "../../lib/inject/Pod.ts";
+import { readPod } from "../../lib/inject/readPod.ts";
 import { agentRefusedAction, findRefusal, withoutAgent } from "../cluster/dryRun.ts";
 import { chooseInstallation, deployedSettings } from "../cluster/Installation.ts";
 import type { ClusterApi } from "../cluster/openCluster.ts";
-import { type Finding, sortFindings } from "../Finding.ts";
+import { type Finding, sortFindings } from "../findings/Finding.ts";
 import { injectManifests } from "../inject/injectManifests.ts";
 import type { PodObservation } from "./observePods.ts";
 import type { Explanation } from "./renderExplanation.ts";

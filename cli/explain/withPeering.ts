@@ -1,6 +1,6 @@
 import { type ClusterPod, objectKey } from "../../lib/kube/KubeObject.ts";
-import { isValidator } from "../../webhook/inject/Pod.ts";
-import { type Finding, sortFindings } from "../Finding.ts";
+import { isValidator } from "../../lib/inject/Pod.ts";
+import { type Finding, sortFindings } from "../findings/Finding.ts";
 import type { Status } from "../status/Status.ts";
 import type { Explanation } from "./renderExplanation.ts";
 

@@ -1,7 +1,7 @@
-import { readPod } from "../../webhook/inject/readPod.ts";
-import type { NamespaceLimits } from "../../webhook/inject/resources/findObstacles.ts";
-import { podDemand, type ResourceDemand, totalDemand } from "../../webhook/inject/resources/PodDemand.ts";
-import { countedBy, type ResourceQuota } from "../../webhook/inject/resources/ResourceQuota.ts";
+import { readPod } from "../../lib/inject/readPod.ts";
+import type { NamespaceLimits } from "../../lib/inject/resources/findObstacles.ts";
+import { podDemand, type ResourceDemand, totalDemand } from "../../lib/inject/resources/PodDemand.ts";
+import { countedBy, type ResourceQuota } from "../../lib/inject/resources/ResourceQuota.ts";
 
 /** Pods of one template. */
 export interface QuotaShare {

@@ -5,16 +5,16 @@ import {
   type InjectionSettings,
   injectionVariables,
   parseInjectionSettings,
-} from "../../webhook/inject/injectionSettings.ts";
-import { describeSlip, saneAmounts, slipConsequence } from "../../webhook/inject/resources/saneAmounts.ts";
+} from "../../lib/inject/injectionSettings.ts";
+import { describeSlip, saneAmounts, slipConsequence } from "../../lib/inject/resources/saneAmounts.ts";
 import { clusterHelp, clusterOptions } from "../cluster/openCluster.ts";
-import type { Command } from "../Command.ts";
-import { CommandError } from "../CommandError.ts";
-import { parseOptions } from "../parseOptions.ts";
-import { readInput } from "../readInput.ts";
-import type { Terminal } from "../Terminal.ts";
-import { UsageError } from "../UsageError.ts";
-import { visibleLine } from "../visibleText.ts";
+import type { Command } from "../command/Command.ts";
+import { CommandError } from "../command/CommandError.ts";
+import { parseOptions } from "../command/parseOptions.ts";
+import { readInput } from "../command/readInput.ts";
+import type { Terminal } from "../terminal/Terminal.ts";
+import { UsageError } from "../command/UsageError.ts";
+import { visibleLine } from "../terminal/visibleText.ts";
 import { describeReport, injectManifests } from "./injectManifests.ts";
 import { readClusterLimits } from "./readLimits.ts";
 

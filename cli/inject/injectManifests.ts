@@ -1,10 +1,10 @@
 import { readFields } from "../../lib/contract/readFields.ts";
-import { type InjectionDecision, skipReasons } from "../../webhook/inject/InjectionDecision.ts";
-import type { InjectionSettings } from "../../webhook/inject/injectionSettings.ts";
-import { planInjection } from "../../webhook/inject/planInjection.ts";
-import { wantsAgent } from "../../webhook/inject/Pod.ts";
-import type { NamespaceLimits } from "../../webhook/inject/resources/findObstacles.ts";
-import { CommandError } from "../CommandError.ts";
+import { type InjectionDecision, skipReasons } from "../../lib/inject/InjectionDecision.ts";
+import type { InjectionSettings } from "../../lib/inject/injectionSettings.ts";
+import { planInjection } from "../../lib/inject/planInjection.ts";
+import { wantsAgent } from "../../lib/inject/Pod.ts";
+import type { NamespaceLimits } from "../../lib/inject/resources/findObstacles.ts";
+import { CommandError } from "../command/CommandError.ts";
 import { editDocument, readAddition } from "../manifest/editDocument.ts";
 import { describeUnknownTemplate, findPodTemplates, type PodTemplate } from "../manifest/findPodTemplates.ts";
 import { type ManifestPart, flattenLists, parseManifests } from "../manifest/parseManifests.ts";

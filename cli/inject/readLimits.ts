@@ -1,17 +1,17 @@
 import { type Fields, readRecord } from "../../lib/contract/readFields.ts";
 import { resourceNames } from "../../lib/kube/http/resourcePath.ts";
 import type { KubeObject } from "../../lib/kube/KubeObject.ts";
-import type { NamespaceLimits } from "../../webhook/inject/resources/findObstacles.ts";
-import { type LimitRange, readLimitRange } from "../../webhook/inject/resources/LimitRange.ts";
-import { readResourceQuota, type ResourceQuota } from "../../webhook/inject/resources/ResourceQuota.ts";
+import type { NamespaceLimits } from "../../lib/inject/resources/findObstacles.ts";
+import { type LimitRange, readLimitRange } from "../../lib/inject/resources/LimitRange.ts";
+import { readResourceQuota, type ResourceQuota } from "../../lib/inject/resources/ResourceQuota.ts";
 import { observe } from "../cluster/observe.ts";
 import { observeLimits } from "../cluster/observeLimits.ts";
 import { type ClusterApi, openCluster } from "../cluster/openCluster.ts";
 import type { ClusterChoice } from "../cluster/readKubeconfig.ts";
-import { CommandError } from "../CommandError.ts";
+import { CommandError } from "../command/CommandError.ts";
 import { findPodTemplates, type PodTemplate } from "../manifest/findPodTemplates.ts";
 import { parseManifests } from "../manifest/parseManifests.ts";
-import type { Terminal } from "../Terminal.ts";
+import type { Terminal } from "../terminal/Terminal.ts";
 
 /** Groups the LimitRanges and ResourceQuotas in `objects` by namespace. `fallback` is the default namespace. */
 export function readLimits(

@@ -5,7 +5,7 @@ import { resourcePath } from "../../lib/kube/http/resourcePath.ts";
 import { systemClock } from "../../lib/runtime/Clock.ts";
 import type { ClusterClient } from "../cluster/ClusterClient.ts";
 import { observe, type Observed } from "../cluster/observe.ts";
-import { CommandError } from "../CommandError.ts";
+import { CommandError } from "../command/CommandError.ts";
 import { type ReaderOptions, readerObjects, tokenSecret } from "./linkReader.ts";
 
 /** How long to wait for kube-controller-manager to issue a token, and the polling interval, in milliseconds. */

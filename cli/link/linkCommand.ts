@@ -11,11 +11,11 @@ import { deployedSettings } from "../cluster/Installation.ts";
 import { observe } from "../cluster/observe.ts";
 import { observeInstallations } from "../cluster/observeInstallations.ts";
 import { clusterOptions, kubeconfigHelp, openCluster } from "../cluster/openCluster.ts";
-import type { Command } from "../Command.ts";
-import { CommandError } from "../CommandError.ts";
-import { parseOptions } from "../parseOptions.ts";
-import type { Terminal } from "../Terminal.ts";
-import { UsageError } from "../UsageError.ts";
+import type { Command } from "../command/Command.ts";
+import { CommandError } from "../command/CommandError.ts";
+import { parseOptions } from "../command/parseOptions.ts";
+import type { Terminal } from "../terminal/Terminal.ts";
+import { UsageError } from "../command/UsageError.ts";
 import { LinkAccount } from "./LinkAccount.ts";
 import { renderLink } from "./linkReader.ts";
 

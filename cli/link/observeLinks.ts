@@ -4,7 +4,7 @@ import { askWebhooks } from "../cluster/askWebhooks.ts";
 import { deployedVariables, type Installation } from "../cluster/Installation.ts";
 import type { Observed } from "../cluster/observe.ts";
 import type { ClusterApi } from "../cluster/openCluster.ts";
-import { type Finding, notVisible } from "../Finding.ts";
+import { type Finding, notVisible } from "../findings/Finding.ts";
 
 /** Parses one entry of the webhook's `/links` leniently, because other versions may have different fields. */
 function readLinkStatus(value: unknown): readonly LinkStatus[] {

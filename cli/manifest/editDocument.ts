@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { parseDocument } from "yaml";
 import { readRecord } from "../../lib/contract/readFields.ts";
-import type { JsonPatchOperation } from "../../webhook/inject/InjectionDecision.ts";
+import type { JsonPatchOperation } from "../../lib/inject/InjectionDecision.ts";
 import type { ManifestDocument } from "./parseManifests.ts";
 import { applyEdits, planEdits } from "./planEdits.ts";
 import { plainValue, yamlOptions } from "./yamlOptions.ts";

@@ -1,4 +1,4 @@
-import { visibleLine } from "../visibleText.ts";
+import { visibleLine } from "../terminal/visibleText.ts";
 
 const entities: Readonly<Record<string, string>> = {
   "&": "&amp;",

@@ -1,6 +1,6 @@
-import type { Finding } from "../Finding.ts";
-import { type FindingCode, findingCodes } from "../findingCodes.ts";
-import { learnMore } from "../findingPages.ts";
+import type { Finding } from "../findings/Finding.ts";
+import { type FindingCode, findingCodes } from "../findings/findingCodes.ts";
+import { learnMore } from "../findings/findingPages.ts";
 import { type FindingKind, type Fleet, isTroubled, type Network, type Place } from "../page/Fleet.ts";
 import { assessStatus } from "../status/assessStatus.ts";
 import { readList } from "../status/readList.ts";

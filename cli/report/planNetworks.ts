@@ -1,8 +1,8 @@
 import { publicNetwork } from "../../lib/contract/networks.ts";
 import { type Peer, podsOfNode } from "../../lib/contract/Peer.ts";
 import { seenItems } from "../cluster/observe.ts";
-import { isApart } from "../Finding.ts";
-import type { FindingCode } from "../findingCodes.ts";
+import { isApart } from "../findings/Finding.ts";
+import type { FindingCode } from "../findings/findingCodes.ts";
 import type { Link, Network, Validator, ValidatorState } from "../page/Fleet.ts";
 import { describeCore, describeNetworkName, describeQuorum } from "../status/plainWords.ts";
 import { type AgentReport, isClosing } from "../status/readAgentReport.ts";

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import type { Fleet } from "../page/Fleet.ts";
-import { visibleLine } from "../visibleText.ts";
+import { visibleLine } from "../terminal/visibleText.ts";
 
 /** The page's script and styles. */
 export interface PageAssets {

@@ -1,6 +1,6 @@
 import { type ClusterPod, objectKey } from "../../lib/kube/KubeObject.ts";
 import { mapConcurrently } from "../../lib/runtime/mapConcurrently.ts";
-import type { CorePorts } from "../../webhook/inject/corePorts.ts";
+import type { CorePorts } from "../../lib/inject/corePorts.ts";
 import { mayShareNetwork } from "../../webhook/provision/survey/podHealth.ts";
 import { askCore, type CoreState, portAdvice } from "./askCore.ts";
 import { adminPort, correctedPorts, describeDown } from "./coreContainer.ts";

@@ -1,6 +1,6 @@
-import { hasEnded } from "../../webhook/inject/Pod.ts";
+import { hasEnded } from "../../lib/inject/Pod.ts";
 import { describeEviction } from "../../webhook/provision/survey/Eviction.ts";
-import { CommandError } from "../CommandError.ts";
+import { CommandError } from "../command/CommandError.ts";
 import { portAdvice } from "./askCore.ts";
 import { checkNewPod, findReplacement, readObstacle, type Removal } from "./checkReturn.ts";
 import type { CoreSurvey, Survey, Validator } from "./CoreSurvey.ts";

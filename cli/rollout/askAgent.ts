@@ -1,5 +1,5 @@
 import type { ClusterPod } from "../../lib/kube/KubeObject.ts";
-import { hasEnded } from "../../webhook/inject/Pod.ts";
+import { hasEnded } from "../../lib/inject/Pod.ts";
 import { isInjected } from "../cluster/podContainers.ts";
 import { type AgentAnswer, askForStatus } from "../status/observeAgents.ts";
 import type { RolloutContext } from "./RolloutApi.ts";

@@ -1,10 +1,10 @@
 import { names } from "../../lib/contract/names.ts";
 import type { ClusterPod } from "../../lib/kube/KubeObject.ts";
-import { hasEnded } from "../../webhook/inject/Pod.ts";
+import { hasEnded } from "../../lib/inject/Pod.ts";
 import { type Eviction, replacementsOf } from "../../webhook/provision/survey/Eviction.ts";
 import { isInjected, statusOf } from "../cluster/podContainers.ts";
 import { findValidatorObstacle } from "../cluster/podObstacles.ts";
-import { CommandError } from "../CommandError.ts";
+import { CommandError } from "../command/CommandError.ts";
 import { askAgent } from "./askAgent.ts";
 import type { CoreState, Survey, Validator } from "./CoreSurvey.ts";
 import { controllerReference } from "./observeOwner.ts";

@@ -1,4 +1,4 @@
-import { CommandError } from "../CommandError.ts";
+import { CommandError } from "../command/CommandError.ts";
 import type { Step } from "./planRollout.ts";
 import type { RolloutContext } from "./RolloutApi.ts";
 import { leaseName } from "./withRolloutLease.ts";

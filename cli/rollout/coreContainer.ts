@@ -1,6 +1,6 @@
 import { readList, readRecord, readText } from "../../lib/contract/readFields.ts";
 import type { ClusterPod } from "../../lib/kube/KubeObject.ts";
-import { type CorePorts, corePortsOf, type PodWithPorts } from "../../webhook/inject/corePorts.ts";
+import { type CorePorts, corePortsOf, type PodWithPorts } from "../../lib/inject/corePorts.ts";
 import { companions } from "../../webhook/provision/survey/podHealth.ts";
 import { agentOf, statusOf } from "../cluster/podContainers.ts";
 

@@ -1,6 +1,6 @@
 import { names } from "../../lib/contract/names.ts";
 import type { ClusterPod } from "../../lib/kube/KubeObject.ts";
-import { isValidator } from "../../webhook/inject/Pod.ts";
+import { isValidator } from "../../lib/inject/Pod.ts";
 import { controllerOf } from "../../webhook/provision/survey/Eviction.ts";
 import { isReady, mayShareNetwork } from "../../webhook/provision/survey/podHealth.ts";
 import { agentOf, statusOf } from "../cluster/podContainers.ts";

@@ -1,8 +1,8 @@
 import { annotations, names } from "../../lib/contract/names.ts";
 import type { ClusterPod } from "../../lib/kube/KubeObject.ts";
-import { readAgentOptions } from "../../webhook/inject/agentOptions.ts";
-import { describeOutdatedAgent } from "../../webhook/inject/describeOutdatedAgent.ts";
-import type { InjectionSettings } from "../../webhook/inject/injectionSettings.ts";
+import { readAgentOptions } from "../../lib/inject/agentOptions.ts";
+import { describeOutdatedAgent } from "../../lib/inject/describeOutdatedAgent.ts";
+import type { InjectionSettings } from "../../lib/inject/injectionSettings.ts";
 import { agentOf } from "../cluster/podContainers.ts";
 
 /** What an upgrade in place writes to a pod. */

@@ -1,6 +1,6 @@
 /** What a restart would cost or why it can't be done, for the plan. */
 import type { ClusterPod } from "../../lib/kube/KubeObject.ts";
-import { isValidator } from "../../webhook/inject/Pod.ts";
+import { isValidator } from "../../lib/inject/Pod.ts";
 import { companions } from "../../webhook/provision/survey/podHealth.ts";
 import type { Candidate } from "./observeCandidates.ts";
 import { controllerReference } from "./observeOwner.ts";

@@ -2,7 +2,7 @@
 import type { V1Node } from "@kubernetes/client-node";
 import type { KubeObject, Wire } from "../../lib/kube/KubeObject.ts";
 import { observe } from "../cluster/observe.ts";
-import { CommandError } from "../CommandError.ts";
+import { CommandError } from "../command/CommandError.ts";
 import { rightsError } from "./checkRights.ts";
 import type { RestartStep } from "./planRollout.ts";
 import type { RolloutContext } from "./RolloutApi.ts";

@@ -1,7 +1,7 @@
 import { labels } from "../../lib/contract/names.ts";
 import { type ClusterPod, type KubeObject, objectKey } from "../../lib/kube/KubeObject.ts";
 import { matchesSelector } from "../../lib/kube/matchesSelector.ts";
-import type { NamespaceLimits } from "../../webhook/inject/resources/findObstacles.ts";
+import type { NamespaceLimits } from "../../lib/inject/resources/findObstacles.ts";
 import {
   chooseInstallation,
   deployedSettings,
@@ -11,7 +11,7 @@ import {
 import { observe } from "../cluster/observe.ts";
 import { observeInstallations } from "../cluster/observeInstallations.ts";
 import { observeLimits } from "../cluster/observeLimits.ts";
-import { CommandError } from "../CommandError.ts";
+import { CommandError } from "../command/CommandError.ts";
 import { observeOwner, type Owner } from "./observeOwner.ts";
 import type { RolloutContext } from "./RolloutApi.ts";
 import type { PatchTrial, Trial } from "./Trial.ts";

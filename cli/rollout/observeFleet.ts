@@ -3,7 +3,7 @@ import { type ClusterPod, type KubeObject, objectKey } from "../../lib/kube/Kube
 import { keptMetadata } from "../../lib/kube/keepFields.ts";
 import { mapConcurrently } from "../../lib/runtime/mapConcurrently.ts";
 import { observe } from "../cluster/observe.ts";
-import { CommandError } from "../CommandError.ts";
+import { CommandError } from "../command/CommandError.ts";
 import { keptFields } from "../status/keptFields.ts";
 import { looksLikeCore } from "../status/looksLikeCore.ts";
 import { rightsError } from "./checkRights.ts";

@@ -4,7 +4,7 @@ import { annotations, names } from "../../lib/contract/names.ts";
 import type { ClusterPod } from "../../lib/kube/KubeObject.ts";
 import { observe } from "../cluster/observe.ts";
 import { agentOf } from "../cluster/podContainers.ts";
-import { CommandError } from "../CommandError.ts";
+import { CommandError } from "../command/CommandError.ts";
 import type { UpgradeStep } from "./planRollout.ts";
 import type { RolloutContext } from "./RolloutApi.ts";
 import { type PatchTrial, readTrial } from "./Trial.ts";

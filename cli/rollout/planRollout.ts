@@ -1,11 +1,11 @@
 import { annotations, labels } from "../../lib/contract/names.ts";
 import { type ClusterPod, objectKey } from "../../lib/kube/KubeObject.ts";
 import { matchesSelector } from "../../lib/kube/matchesSelector.ts";
-import { missingDropPeers } from "../../webhook/inject/changedSettings.ts";
-import { readAgentOptions } from "../../webhook/inject/agentOptions.ts";
-import { planInjection } from "../../webhook/inject/planInjection.ts";
-import { hasEnded } from "../../webhook/inject/Pod.ts";
-import { withoutUsage } from "../../webhook/inject/resources/findObstacles.ts";
+import { missingDropPeers } from "../../lib/inject/changedSettings.ts";
+import { readAgentOptions } from "../../lib/inject/agentOptions.ts";
+import { planInjection } from "../../lib/inject/planInjection.ts";
+import { hasEnded } from "../../lib/inject/Pod.ts";
+import { withoutUsage } from "../../lib/inject/resources/findObstacles.ts";
 import { deployedSettings } from "../cluster/Installation.ts";
 import { agentOf, isInjected } from "../cluster/podContainers.ts";
 import { decideUpgrade, type Upgrade } from "./decideUpgrade.ts";

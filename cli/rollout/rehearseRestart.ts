@@ -1,9 +1,9 @@
 import { ApiError } from "../../lib/kube/ApiError.ts";
 import type { ClusterPod } from "../../lib/kube/KubeObject.ts";
-import { readPod } from "../../webhook/inject/readPod.ts";
-import { readAmount } from "../../webhook/inject/resources/Amounts.ts";
-import { podDemand, totalDemand } from "../../webhook/inject/resources/PodDemand.ts";
-import { countedBy } from "../../webhook/inject/resources/ResourceQuota.ts";
+import { readPod } from "../../lib/inject/readPod.ts";
+import { readAmount } from "../../lib/inject/resources/Amounts.ts";
+import { podDemand, totalDemand } from "../../lib/inject/resources/PodDemand.ts";
+import { countedBy } from "../../lib/inject/resources/ResourceQuota.ts";
 import { nextPod } from "./nextPod.ts";
 import type { Candidate } from "./observeCandidates.ts";
 import type { RolloutContext } from "./RolloutApi.ts";

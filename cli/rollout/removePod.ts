@@ -1,6 +1,6 @@
 import { observeInstallations } from "../cluster/observeInstallations.ts";
 import { isInjected } from "../cluster/podContainers.ts";
-import { CommandError } from "../CommandError.ts";
+import { CommandError } from "../command/CommandError.ts";
 import { rightsError } from "./checkRights.ts";
 import type { Survey } from "./CoreSurvey.ts";
 import { findMissing, type Target, type TurnRules } from "./decideTurn.ts";

@@ -1,7 +1,7 @@
 /** How a pod between its removal and its return looks to a run that did not remove it. */
 import type { ClusterPod } from "../../lib/kube/KubeObject.ts";
-import { isValidator } from "../../webhook/inject/Pod.ts";
-import { hasCoreProbe } from "../../webhook/inject/readiness.ts";
+import { isValidator } from "../../lib/inject/Pod.ts";
+import { hasCoreProbe } from "../../lib/inject/readiness.ts";
 import { isReady } from "../../webhook/provision/survey/podHealth.ts";
 import { statusOf } from "../cluster/podContainers.ts";
 import type { Survey, Validator } from "./CoreSurvey.ts";

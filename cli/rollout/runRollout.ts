@@ -2,7 +2,7 @@ import { ApiError } from "../../lib/kube/ApiError.ts";
 import { type ClusterPod, objectKey } from "../../lib/kube/KubeObject.ts";
 import { isReady, isTerminating } from "../../webhook/provision/survey/podHealth.ts";
 import { deployedSettings } from "../cluster/Installation.ts";
-import { CommandError } from "../CommandError.ts";
+import { CommandError } from "../command/CommandError.ts";
 import { findUnreachableAgent, findUnreachableFleet } from "./checkReach.ts";
 import { checkRights } from "./checkRights.ts";
 import { CoreSurvey } from "./CoreSurvey.ts";

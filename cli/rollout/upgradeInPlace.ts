@@ -1,9 +1,9 @@
 import { annotations, names } from "../../lib/contract/names.ts";
 import { type ClusterPod, objectKey } from "../../lib/kube/KubeObject.ts";
-import { hasCoreProbe, isEarlierVersion } from "../../webhook/inject/readiness.ts";
+import { hasCoreProbe, isEarlierVersion } from "../../lib/inject/readiness.ts";
 import { isReady } from "../../webhook/provision/survey/podHealth.ts";
 import { agentOf, statusOf } from "../cluster/podContainers.ts";
-import { CommandError } from "../CommandError.ts";
+import { CommandError } from "../command/CommandError.ts";
 import type { AgentAnswer } from "../status/observeAgents.ts";
 import { describeCore } from "../status/plainWords.ts";
 import type { AgentReport } from "../status/readAgentReport.ts";

@@ -2,8 +2,8 @@ import { labels } from "../../lib/contract/names.ts";
 import type { ClusterPod } from "../../lib/kube/KubeObject.ts";
 import type { DroppedObject } from "../../lib/kube/ObjectFilter.ts";
 import { keptMetadata } from "../../lib/kube/keepFields.ts";
-import { hasCompleted, isValidator, type Pod } from "../../webhook/inject/Pod.ts";
-import { CommandError } from "../CommandError.ts";
+import { hasCompleted, isValidator, type Pod } from "../../lib/inject/Pod.ts";
+import { CommandError } from "../command/CommandError.ts";
 import { controllerReference } from "./observeOwner.ts";
 import type { RolloutContext } from "./RolloutApi.ts";
 

@@ -1,5 +1,5 @@
 import { ApiError } from "../../lib/kube/ApiError.ts";
-import { CommandError } from "../CommandError.ts";
+import { CommandError } from "../command/CommandError.ts";
 import type { RolloutContext } from "./RolloutApi.ts";
 
 /** Why a wait goes on. */

@@ -4,7 +4,7 @@ import { LeaderElector } from "../../lib/kube/election/LeaderElector.ts";
 import type { Log, LogFields } from "../../lib/runtime/Log.ts";
 import { NestedAbort } from "../../lib/runtime/NestedAbort.ts";
 import { systemRandom } from "../../lib/runtime/Random.ts";
-import { CommandError } from "../CommandError.ts";
+import { CommandError } from "../command/CommandError.ts";
 import type { RolloutContext } from "./RolloutApi.ts";
 
 /** The Lease that a rollout holds while it restarts pods. One serves the cluster: a stopped Core has no known network. */

@@ -1,7 +1,7 @@
 import type { DrainStatus } from "../drain/assessDrain.ts";
-import type { Finding } from "../Finding.ts";
+import type { Finding } from "../findings/Finding.ts";
 import type { LinkStatus } from "../../lib/contract/status/LinkStatus.ts";
-import type { Verdict } from "../Verdict.ts";
+import type { Verdict } from "../findings/Verdict.ts";
 import type { PreferredKeys } from "./preferredKeys.ts";
 import type { AgentReport } from "./readAgentReport.ts";
 

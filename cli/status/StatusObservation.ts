@@ -3,7 +3,7 @@ import type { ProvisionError } from "../../lib/contract/status/ProvisionError.ts
 import type { Lease } from "../../lib/kube/election/Lease.ts";
 import type { ClusterPod, ConfigMap, KubeObject } from "../../lib/kube/KubeObject.ts";
 import type { DroppedObject } from "../../lib/kube/ObjectFilter.ts";
-import type { InjectionSettings } from "../../webhook/inject/injectionSettings.ts";
+import type { InjectionSettings } from "../../lib/inject/injectionSettings.ts";
 import type { Installation } from "../cluster/Installation.ts";
 import type { Observed } from "../cluster/observe.ts";
 import type { DrainObservation } from "../drain/observeDrain.ts";

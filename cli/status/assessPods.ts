@@ -1,6 +1,6 @@
 import type { Peer } from "../../lib/contract/Peer.ts";
 import { type ClusterPod, objectKey } from "../../lib/kube/KubeObject.ts";
-import { hasEnded } from "../../webhook/inject/Pod.ts";
+import { hasEnded } from "../../lib/inject/Pod.ts";
 import { isListedBy } from "../../webhook/provision/survey/unlistedPods.ts";
 import { seenItems } from "../cluster/observe.ts";
 import { isInjected } from "../cluster/podContainers.ts";

@@ -1,10 +1,10 @@
 import { sideBySideFindings } from "../cluster/sideBySideFindings.ts";
-import { type Finding, isApart, sortFindings } from "../Finding.ts";
+import { type Finding, isApart, sortFindings } from "../findings/Finding.ts";
 import type { Installation } from "../cluster/Installation.ts";
 import { installationFindings } from "../cluster/installationFindings.ts";
 import { assessDrain } from "../drain/assessDrain.ts";
 import { linkFindings } from "../link/observeLinks.ts";
-import { judge } from "../Verdict.ts";
+import { judge } from "../findings/Verdict.ts";
 import type { AgentStatus, Status, StatusPart, WebhookStatus } from "./Status.ts";
 import { agentFindings } from "./agentFindings.ts";
 import { assessPods } from "./assessPods.ts";

@@ -1,6 +1,6 @@
 /** Deprecated: agents of format 1 (0eaf7cd), which dial only what both the list and their own view show. */
 import { readFields, readList } from "../../lib/contract/readFields.ts";
-import type { Finding } from "../Finding.ts";
+import type { Finding } from "../findings/Finding.ts";
 
 interface FormerReport {
   readonly applied?: boolean;

@@ -1,7 +1,7 @@
 import { labels, prefix } from "../../lib/contract/names.ts";
 import { readList, readRecord } from "../../lib/contract/readFields.ts";
 import { type KeptKind, keptMetadata } from "../../lib/kube/keepFields.ts";
-import { keepAgentVariables } from "../../webhook/inject/changedSettings.ts";
+import { keepAgentVariables } from "../../lib/inject/changedSettings.ts";
 
 function keepOwnAnnotations(value: unknown): unknown {
   return Object.fromEntries(

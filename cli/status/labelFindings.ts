@@ -2,11 +2,11 @@
 import { labels } from "../../lib/contract/names.ts";
 import { type ClusterPod, objectKey } from "../../lib/kube/KubeObject.ts";
 import { matchesSelector } from "../../lib/kube/matchesSelector.ts";
-import { hasEnded, injectionLabel, isValidator } from "../../webhook/inject/Pod.ts";
+import { hasEnded, injectionLabel, isValidator } from "../../lib/inject/Pod.ts";
 import { describeSelector } from "../cluster/describeSelector.ts";
 import { seenItems } from "../cluster/observe.ts";
 import { nextSteps } from "../explain/nextSteps.ts";
-import type { Finding } from "../Finding.ts";
+import type { Finding } from "../findings/Finding.ts";
 import { looksLikeCore } from "./looksLikeCore.ts";
 import type { StatusObservation } from "./StatusObservation.ts";
 import { workloadOf } from "./workloadOf.ts";

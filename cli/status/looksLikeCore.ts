@@ -1,6 +1,6 @@
 import { labels } from "../../lib/contract/names.ts";
 import type { ClusterPod } from "../../lib/kube/KubeObject.ts";
-import { hasEnded } from "../../webhook/inject/Pod.ts";
+import { hasEnded } from "../../lib/inject/Pod.ts";
 
 /** Core's default PEER_PORT. */
 const peerPort = 11_625;

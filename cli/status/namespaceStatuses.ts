@@ -3,7 +3,7 @@ import { configMapKeys, labels } from "../../lib/contract/names.ts";
 import type { ConfigMap } from "../../lib/kube/KubeObject.ts";
 import { chooseInstallation, deployedSettings, type Installation } from "../cluster/Installation.ts";
 import { isInjected } from "../cluster/podContainers.ts";
-import { type Finding, notVisible } from "../Finding.ts";
+import { type Finding, notVisible } from "../findings/Finding.ts";
 import type { NamespaceStatus } from "./Status.ts";
 import { isBare } from "./restartFindings.ts";
 import type { StatusObservation } from "./StatusObservation.ts";

@@ -4,7 +4,7 @@ import { askWebhooks } from "../cluster/askWebhooks.ts";
 import type { Installation } from "../cluster/Installation.ts";
 import { seenItems } from "../cluster/observe.ts";
 import type { ClusterApi } from "../cluster/openCluster.ts";
-import type { Finding } from "../Finding.ts";
+import type { Finding } from "../findings/Finding.ts";
 import { text } from "./boundedText.ts";
 
 /**

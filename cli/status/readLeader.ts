@@ -1,7 +1,7 @@
 import { formatLeaseHolder } from "../../lib/contract/leaseHolder.ts";
 import { seenItems } from "../cluster/observe.ts";
 import { isAgentJustUpgraded, isInjected } from "../cluster/podContainers.ts";
-import { type Finding, notVisible } from "../Finding.ts";
+import { type Finding, notVisible } from "../findings/Finding.ts";
 import { readRenewal } from "./readRenewal.ts";
 import type { LeaderStatus } from "./Status.ts";
 import type { StatusObservation } from "./StatusObservation.ts";

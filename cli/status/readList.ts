@@ -4,7 +4,7 @@ import { formatRevision } from "../../lib/contract/revision.ts";
 import { parsePeerDocument } from "../../lib/contract/parsePeerDocument.ts";
 import { comparePeers, type Peer } from "../../lib/contract/Peer.ts";
 import { hashAddresses, hashPeers, renderPeersJson } from "../../lib/contract/renderPeers.ts";
-import { type Finding, notVisible } from "../Finding.ts";
+import { type Finding, notVisible } from "../findings/Finding.ts";
 import type { ListStatus } from "./Status.ts";
 import type { StatusObservation } from "./StatusObservation.ts";
 

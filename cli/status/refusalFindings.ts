@@ -6,8 +6,8 @@ import {
   cureFor,
   refusalReasons,
 } from "../../lib/contract/status/statusCodes.ts";
-import type { Finding } from "../Finding.ts";
-import type { FindingCode } from "../findingCodes.ts";
+import type { Finding } from "../findings/Finding.ts";
+import type { FindingCode } from "../findings/findingCodes.ts";
 import type { AgentReport, ReportedPeer } from "./readAgentReport.ts";
 
 /** `shared-id` has the finding node-id-shared, and `unknown` says no more than peers-unconnected. */

@@ -1,7 +1,7 @@
 import { describeLink } from "../link/observeLinks.ts";
-import { renderFindings } from "../renderFindings.ts";
-import type { Verdict } from "../Verdict.ts";
-import { visibleLine } from "../visibleText.ts";
+import { renderFindings } from "../findings/renderFindings.ts";
+import type { Verdict } from "../findings/Verdict.ts";
+import { visibleLine } from "../terminal/visibleText.ts";
 import {
   describeCore,
   describeNetworkName,

@@ -2,16 +2,16 @@
 import { labels } from "../../lib/contract/names.ts";
 import { type ClusterPod, objectKey } from "../../lib/kube/KubeObject.ts";
 import { matchesSelector } from "../../lib/kube/matchesSelector.ts";
-import { missingDropPeers } from "../../webhook/inject/changedSettings.ts";
-import { describeOutdatedAgent } from "../../webhook/inject/describeOutdatedAgent.ts";
-import type { InjectionSettings } from "../../webhook/inject/injectionSettings.ts";
-import { planInjection } from "../../webhook/inject/planInjection.ts";
-import { hasEnded, wantsAgent } from "../../webhook/inject/Pod.ts";
+import { missingDropPeers } from "../../lib/inject/changedSettings.ts";
+import { describeOutdatedAgent } from "../../lib/inject/describeOutdatedAgent.ts";
+import type { InjectionSettings } from "../../lib/inject/injectionSettings.ts";
+import { planInjection } from "../../lib/inject/planInjection.ts";
+import { hasEnded, wantsAgent } from "../../lib/inject/Pod.ts";
 import { chooseInstallation, deployedSettings, type Installation } from "../cluster/Installation.ts";
 import { seenItems } from "../cluster/observe.ts";
 import { isInjected } from "../cluster/podContainers.ts";
 import { nextSteps, restartAdvice, upgradeAdvice } from "../explain/nextSteps.ts";
-import type { Finding } from "../Finding.ts";
+import type { Finding } from "../findings/Finding.ts";
 import { labelsOfNamespace } from "./labelFindings.ts";
 import type { StatusObservation } from "./StatusObservation.ts";
 

@@ -3,7 +3,7 @@ import { annotations } from "../../lib/contract/names.ts";
 import { readFields } from "../../lib/contract/readFields.ts";
 import type { SlotProblems } from "../../lib/contract/status/AgentStatus.ts";
 import { describeNoRoom } from "../../lib/contract/status/describeNoRoom.ts";
-import type { Finding } from "../Finding.ts";
+import type { Finding } from "../findings/Finding.ts";
 import { text } from "./boundedText.ts";
 
 /** Reads these fields from `apply` of an agent's `/status`. */

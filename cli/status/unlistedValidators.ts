@@ -4,7 +4,7 @@ import { type ClusterPod, objectKey } from "../../lib/kube/KubeObject.ts";
 import { unlistedPods } from "../../webhook/provision/survey/unlistedPods.ts";
 import { seenItems } from "../cluster/observe.ts";
 import { nextSteps } from "../explain/nextSteps.ts";
-import { type Finding, notVisible } from "../Finding.ts";
+import { type Finding, notVisible } from "../findings/Finding.ts";
 import { missingPodFindings } from "./causes/missingPods.ts";
 import { labelsOfNamespace } from "./labelFindings.ts";
 import type { ReportedOmission, ReportedReason } from "./readPeering.ts";

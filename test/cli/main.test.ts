@@ -10,7 +10,7 @@ import { text } from "node:stream/consumers";
 import { describe, test } from "node:test";
 import { settingsByVariable } from "../../lib/contract/settings/readSettings.ts";
 import manifest from "../../package.json" with { type: "json" };
-import { injectionVariables } from "../../webhook/inject/injectionSettings.ts";
+import { injectionVariables } from "../../lib/inject/injectionSettings.ts";
 import { kubeconfigText } from "../../testkit/api/kubeconfigText.ts";
 import { longPatience } from "../../testkit/time/eventually.ts";
 

@@ -10,7 +10,7 @@ import { HttpKubeApi } from "../../lib/kube/http/HttpKubeApi.ts";
 import type { ObjectReference, Patch } from "../../lib/kube/KubeApi.ts";
 import type { KubeObject } from "../../lib/kube/KubeObject.ts";
 import { systemClock } from "../../lib/runtime/Clock.ts";
-import type { PodContainer } from "../../webhook/inject/Pod.ts";
+import type { PodContainer } from "../../lib/inject/Pod.ts";
 import { allowedAccess } from "../charts/allowedAccess.ts";
 import { RecordedTerminal } from "../../testkit/programs/RecordedTerminal.ts";
 import { useControlPlane } from "../../testkit/api/control-plane/useControlPlane.ts";

@@ -1,4 +1,4 @@
-import type { Terminal } from "../../cli/Terminal.ts";
+import type { Terminal } from "../../cli/terminal/Terminal.ts";
 
 /** A terminal in memory. */
 export class RecordedTerminal implements Terminal {

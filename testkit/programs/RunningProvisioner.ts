@@ -4,7 +4,7 @@ import { HttpKubeApi } from "../../lib/kube/http/HttpKubeApi.ts";
 import type { KubeApi } from "../../lib/kube/KubeApi.ts";
 import { type Clock, systemClock } from "../../lib/runtime/Clock.ts";
 import { systemRandom } from "../../lib/runtime/Random.ts";
-import { parseInjectionSettings } from "../../webhook/inject/injectionSettings.ts";
+import { parseInjectionSettings } from "../../lib/inject/injectionSettings.ts";
 import { ProvisionPrometheus } from "../../webhook/provision/ProvisionPrometheus.ts";
 import { Provisioner, type ProvisionerOptions } from "../../webhook/provision/Provisioner.ts";
 import { WatchedLimits } from "../../webhook/WatchedLimits.ts";

@@ -1,6 +1,6 @@
 import { readFile } from "node:fs/promises";
 import { parse } from "yaml";
-import { parseQuantity } from "../../webhook/inject/resources/Amounts.ts";
+import { parseQuantity } from "../../lib/inject/resources/Amounts.ts";
 
 async function readRoot(path: string): Promise<string> {
   return readFile(new URL(`../../${path}`, import.meta.url), "utf8");

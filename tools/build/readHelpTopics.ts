@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { posix } from "node:path";
-import { type FindingCode, findingCodes } from "../../cli/findingCodes.ts";
-import { pageOf } from "../../cli/findingPages.ts";
-import type { HelpTopics } from "../../cli/helpTopic.ts";
+import { type FindingCode, findingCodes } from "../../cli/findings/findingCodes.ts";
+import { pageOf } from "../../cli/findings/findingPages.ts";
+import type { HelpTopics } from "../../cli/help/helpTopic.ts";
 import { type MarkdownSection, readMarkdown } from "../docs/readMarkdown.ts";
 
 const runbook = "troubleshooting.md";

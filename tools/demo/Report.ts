@@ -1,5 +1,5 @@
 import { styleText } from "node:util";
-import { hasColors } from "../../cli/colors.ts";
+import { hasColors } from "../../cli/terminal/colors.ts";
 import { eventually } from "../../testkit/time/eventually.ts";
 
 /** One step of the demo: what was done, what changed because of it, and how long that took. */

@@ -14,7 +14,7 @@ import { exitCodes } from "../../lib/runtime/exitCodes.ts";
 import { eventNames } from "../../lib/runtime/Log.ts";
 import { reviewRefusals } from "../../webhook/admission/admissionReview.ts";
 import { WebhookMetrics } from "../../webhook/admission/WebhookMetrics.ts";
-import { skipReasons } from "../../webhook/inject/InjectionDecision.ts";
+import { skipReasons } from "../../lib/inject/InjectionDecision.ts";
 import { ProvisionPrometheus } from "../../webhook/provision/ProvisionPrometheus.ts";
 import type { Catalog, CatalogEntry } from "./checkCatalog.ts";
 

@@ -16,16 +16,26 @@ export const folders: readonly Folder[] = [
     holds: "API client, reflector, leader election",
     mayImport: ["lib/contract", "lib/runtime"],
   },
-  { path: "agent", holds: "settings and wiring", mayImport: ["lib/*", "agent/*"] },
+  { path: "lib/inject", holds: "a pod to a patch, pure", mayImport: ["lib/contract"] },
+  {
+    path: "lib/policy",
+    holds: "the same injection as an admission policy, pure",
+    mayImport: ["lib/contract", "lib/inject"],
+  },
+  {
+    path: "agent",
+    holds: "settings and wiring",
+    mayImport: ["lib/contract", "lib/runtime", "lib/kube", "agent/*"],
+  },
   {
     path: "agent/discover",
     holds: "API objects to a picture of the validators",
-    mayImport: ["lib/*", "agent"],
+    mayImport: ["lib/contract", "lib/runtime", "lib/kube", "agent"],
   },
   {
     path: "agent/publish",
     holds: "the leader's picture to the list",
-    mayImport: ["lib/*", "agent", "agent/core"],
+    mayImport: ["lib/contract", "lib/runtime", "lib/kube", "agent", "agent/core"],
   },
   { path: "agent/files", holds: "the mounted list", mayImport: ["lib/contract", "lib/runtime", "agent"] },
   {
@@ -52,37 +62,23 @@ export const folders: readonly Folder[] = [
     ],
   },
   { path: "webhook", holds: "settings, wiring, the namespaces' limits", mayImport: ["lib/*", "webhook/*"] },
-  { path: "webhook/admission", holds: "admission reviews", mayImport: ["lib/*", "webhook/inject"] },
-  { path: "webhook/inject", holds: "a pod to a patch, pure", mayImport: ["lib/contract"] },
-  {
-    path: "webhook/policy",
-    holds: "the same injection as an admission policy, pure",
-    mayImport: ["lib/contract", "webhook/inject"],
-  },
+  { path: "webhook/admission", holds: "admission reviews", mayImport: ["lib/*"] },
   { path: "webhook/tls", holds: "CA, certificates, caBundle", mayImport: ["lib/*", "webhook"] },
   {
     path: "webhook/provision",
     holds: "the provisioner: copies of the list, rights, Services, links",
-    mayImport: ["lib/*", "webhook", "webhook/inject", "webhook/policy", "webhook/provision/survey"],
+    mayImport: ["lib/*", "webhook", "webhook/provision/survey"],
   },
   {
     path: "webhook/provision/survey",
     holds: "its survey: pods without an agent, or not in the list",
-    mayImport: ["lib/*", "webhook/inject", "webhook/provision"],
+    mayImport: ["lib/*", "webhook/provision"],
   },
   {
     path: "cli",
     holds:
       "`inject`, `explain`, `status`, `check`, `rollout`, `link`, `dashboard`, `bug-report`, and smaller commands",
-    mayImport: [
-      "lib/*",
-      "webhook",
-      "webhook/inject",
-      "webhook/policy",
-      "webhook/provision",
-      "webhook/provision/survey",
-      "cli/page",
-    ],
+    mayImport: ["lib/*", "webhook", "webhook/provision", "webhook/provision/survey", "cli/page"],
   },
   { path: "cli/page", holds: "the dashboard in the browser", mayImport: ["lib/contract"] },
 ];

@@ -1,6 +1,6 @@
 import { stringify } from "yaml";
-import { injectionPolicy } from "../../webhook/policy/injectionPolicy.ts";
-import { policySettings } from "../../webhook/policy/policySettings.ts";
+import { injectionPolicy } from "../../lib/policy/injectionPolicy.ts";
+import { policySettings } from "../../lib/policy/policySettings.ts";
 import type { GeneratedFile } from "./GeneratedFile.ts";
 
 const path = "charts/stellar-peer-discovery/templates/_injection-policy.generated.tpl";
@@ -23,8 +23,8 @@ export async function generateInjectionPolicy(): Promise<readonly GeneratedFile[
   return [
     {
       path,
-      source: "webhook/policy",
-      content: ["{{/* Written by `npm run generate` from webhook/policy. */}}\n", ...content].join(""),
+      source: "lib/policy",
+      content: ["{{/* Written by `npm run generate` from lib/policy. */}}\n", ...content].join(""),
     },
   ];
 }

@@ -1,5 +1,5 @@
 import { stringify } from "yaml";
-import { saneAmounts } from "../../webhook/inject/resources/saneAmounts.ts";
+import { saneAmounts } from "../../lib/inject/resources/saneAmounts.ts";
 import type { GeneratedFile } from "./GeneratedFile.ts";
 
 const path = "charts/stellar-peer-discovery/templates/_rules.generated.tpl";

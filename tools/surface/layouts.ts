@@ -3,13 +3,14 @@ import { glob, readFile, writeFile } from "node:fs/promises";
 import { resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { ParseArgsOptionsConfig } from "node:util";
-import type { Command } from "../../cli/Command.ts";
+import type { Command } from "../../cli/command/Command.ts";
 import type { Declaration } from "./readTypeFields.ts";
 
 /** Where a tree keeps its public names. Paths are relative to the working directory. */
 export interface Layout {
-  readonly scripts: string;
+  readonly tools: string;
   readonly contract: string;
+  readonly inject: string;
   /** The files that export `readAlerts`, `readNetwork` and `makePeer`. */
   readonly alerts: string;
   readonly networks: string;
@@ -47,8 +48,9 @@ async function variablesOf(file: string, table: string): Promise<Fallbacks> {
 }
 
 const current: Layout = {
-  scripts: "tools/scripts",
+  tools: "tools",
   contract: "lib/contract",
+  inject: "lib/inject",
   alerts: "tools/docs/readCatalogs.ts",
   networks: "agent/discover/read/observedNetwork.ts",
   peers: "agent/discover/plan/Entry.ts",
@@ -57,7 +59,7 @@ const current: Layout = {
     "status -o json": { file: "cli/status/Status.ts", name: "Status" },
     "explain -o json": { file: "cli/explain/renderExplanation.ts", name: "Explanation" },
     "check -o json": { file: "cli/check/preChecks.ts", name: "Check" },
-    "version -o json": { file: "cli/versionCommand.ts", name: "Versions" },
+    "version -o json": { file: "cli/version/versionCommand.ts", name: "Versions" },
   },
   agentSettings: "agent/agentSettings.ts",
   webhookSettings: "webhook/webhookSettings.ts",
@@ -68,10 +70,20 @@ const current: Layout = {
   options: (command) => command.options,
 };
 
+/** The releases from d31ee33 to 9ae71ba. */
+const second: Layout = {
+  ...current,
+  tools: "tools/scripts",
+  inject: "webhook/inject",
+  alerts: "tools/scripts/docs/readCatalogs.ts",
+  outputs: { ...current.outputs, "version -o json": { file: "cli/versionCommand.ts", name: "Versions" } },
+};
+
 /** The release 0eaf7cd. */
 const first: Layout = {
-  scripts: "scripts",
+  tools: "scripts",
   contract: "contract",
+  inject: "webhook/inject",
   alerts: "scripts/docs/readAlerts.ts",
   networks: "agent/discover/readNetwork.ts",
   peers: "agent/discover/makePeer.ts",
@@ -101,7 +113,8 @@ async function edit(file: string, from: string, to: string): Promise<void> {
  * this edits its temporary copy to show them.
  */
 export async function openLayout(): Promise<Layout> {
-  if (!existsSync("scripts/docs/readAlerts.ts")) return current;
+  if (existsSync(second.alerts)) return second;
+  if (!existsSync(first.alerts)) return current;
   await edit("agent/Agent.ts", "status(): unknown", "status()");
   for await (const file of glob("cli/*/*Command.ts"))
     await edit(file, "\nconst options", "\nexport const options");

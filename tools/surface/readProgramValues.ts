@@ -1,8 +1,8 @@
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { Terminal } from "../../cli/Terminal.ts";
-import type { InjectionDecision } from "../../webhook/inject/InjectionDecision.ts";
+import type { Terminal } from "../../cli/terminal/Terminal.ts";
+import type { InjectionDecision } from "../../lib/inject/InjectionDecision.ts";
 import { type Layout, load } from "./layouts.ts";
 import { trySamples } from "./samples.ts";
 import type { Names, Surface } from "./Surface.ts";
@@ -47,10 +47,14 @@ function tryVariables(names: readonly string[], parse: Parse): Promise<Names> {
 }
 
 /** A value that gets a warning is not accepted: the agent may get the default instead. */
-async function tryAnnotations(names: readonly string[], settings: unknown): Promise<Names> {
+async function tryAnnotations(
+  names: readonly string[],
+  settings: unknown,
+  { inject }: Layout,
+): Promise<Names> {
   const { planInjection } = await load<{
     planInjection: (pod: object, context: object) => InjectionDecision;
-  }>("webhook/inject/planInjection.ts");
+  }>(`${inject}/planInjection.ts`);
   const context = { settings, server: { minor: 37 }, namespace: { name: "a" } };
   return trySamples(names, (name, value) => {
     const { action, warnings } = planInjection(validator({ [name]: value }), context);
@@ -98,6 +102,7 @@ export async function readProgramValues(layout: Layout, annotations: readonly st
     "defaults of the agent": defaultsOf(agent),
     "defaults of the webhook": defaultsOf(webhook),
     "accepted by the agent": await tryVariables(Object.keys(agent), parseAgentSettings),
+      layout,
     "accepted by the webhook": await tryVariables(Object.keys(webhook), parseWebhookSettings),
     "accepted by annotations": await tryAnnotations(
       annotations,

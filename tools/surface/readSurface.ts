@@ -1,7 +1,7 @@
 import { glob, readFile } from "node:fs/promises";
 import type { Registry } from "prom-client";
-import type { Command } from "../../cli/Command.ts";
-import type { Terminal } from "../../cli/Terminal.ts";
+import type { Command } from "../../cli/command/Command.ts";
+import type { Terminal } from "../../cli/terminal/Terminal.ts";
 import type { Catalog } from "../docs/checkCatalog.ts";
 import { type Layout, load, openLayout } from "./layouts.ts";
 import { readChartValues } from "./readChartValues.ts";
@@ -47,9 +47,9 @@ async function readJson<T>(file: string): Promise<T> {
 }
 
 /** The catalogs of the docs check. The HTTP status of a refused request counts as its type. */
-async function readDocumented({ scripts }: Layout): Promise<Surface> {
+async function readDocumented({ tools }: Layout): Promise<Surface> {
   const { readCatalogs } = await load<{ readCatalogs: () => Promise<readonly Catalog[]> }>(
-    `${scripts}/docs/readCatalogs.ts`,
+    `${tools}/docs/readCatalogs.ts`,
   );
   return Object.fromEntries(
     (await readCatalogs()).map(({ section, entries }) => {

@@ -1,8 +1,8 @@
 import type { EventRecorder } from "../../lib/kube/EventRecorder.ts";
 import type { Clock } from "../../lib/runtime/Clock.ts";
 import type { Log } from "../../lib/runtime/Log.ts";
-import type { InjectionContext, InjectionDecision } from "../inject/InjectionDecision.ts";
-import { planInjection } from "../inject/planInjection.ts";
+import type { InjectionContext, InjectionDecision } from "../../lib/inject/InjectionDecision.ts";
+import { planInjection } from "../../lib/inject/planInjection.ts";
 import {
   type AdmissionRequest,
   buildResponse,

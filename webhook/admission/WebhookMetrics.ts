@@ -3,7 +3,7 @@ import {
   collectPrefixedProcessMetrics,
   collectProcessMetrics,
 } from "../../lib/runtime/serving/collectProcessMetrics.ts";
-import type { InjectionDecision } from "../inject/InjectionDecision.ts";
+import type { InjectionDecision } from "../../lib/inject/InjectionDecision.ts";
 import type { ReviewRefusal } from "./admissionReview.ts";
 
 /** The admission server's metrics. */

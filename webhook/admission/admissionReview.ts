@@ -1,5 +1,5 @@
 import { type Fields, readRecord } from "../../lib/contract/readFields.ts";
-import type { InjectionDecision } from "../inject/InjectionDecision.ts";
+import type { InjectionDecision } from "../../lib/inject/InjectionDecision.ts";
 
 /** The part of an admission.k8s.io/v1 AdmissionReview's request that the webhook reads. */
 export interface AdmissionRequest {

@@ -1,6 +1,6 @@
 import type { EventRecorder } from "../../lib/kube/EventRecorder.ts";
 import type { Log } from "../../lib/runtime/Log.ts";
-import type { InjectionDecision } from "../inject/InjectionDecision.ts";
+import type { InjectionDecision } from "../../lib/inject/InjectionDecision.ts";
 import type { AdmissionRequest } from "./admissionReview.ts";
 
 /** Characters; an Event's note holds 1,024 bytes. */

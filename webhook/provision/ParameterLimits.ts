@@ -8,9 +8,9 @@ import type { Log } from "../../lib/runtime/Log.ts";
 import type { Notifier } from "../../lib/runtime/Notifier.ts";
 import type { Random } from "../../lib/runtime/Random.ts";
 import { runTasks } from "../../lib/runtime/runTasks.ts";
-import type { InjectionSettings } from "../inject/injectionSettings.ts";
-import type { NamespaceLimits } from "../inject/resources/findObstacles.ts";
-import { foldLimits } from "../policy/foldLimits.ts";
+import type { InjectionSettings } from "../../lib/inject/injectionSettings.ts";
+import type { NamespaceLimits } from "../../lib/inject/resources/findObstacles.ts";
+import { foldLimits } from "../../lib/policy/foldLimits.ts";
 import { RetryBackoff } from "./write/RetryBackoff.ts";
 
 export interface ParameterLimitsOptions {

@@ -1,4 +1,4 @@
-{{/* Written by `npm run generate` from webhook/policy. */}}
+{{/* Written by `npm run generate` from lib/policy. */}}
 {{- define "spd.injectionDecision" -}}
 matchConditions:
   - name: not-disabled

@@ -2,8 +2,8 @@
 import { annotations } from "../../../lib/contract/names.ts";
 import { agentVariables } from "../../../lib/contract/settings/agentVariables.ts";
 import { agentVariable } from "../../cluster/podContainers.ts";
-import type { Finding } from "../../Finding.ts";
-import type { FindingCode } from "../../findingCodes.ts";
+import type { Finding } from "../../findings/Finding.ts";
+import type { FindingCode } from "../../findings/findingCodes.ts";
 import { countCores, listSome } from "../plainWords.ts";
 import { isRefused } from "../refusalFindings.ts";
 import type { StatusObservation } from "../StatusObservation.ts";

@@ -3,11 +3,11 @@ import type { V1StatefulSet } from "@kubernetes/client-node";
 import { labels } from "../../../lib/contract/names.ts";
 import { type ClusterPod, type KubeObject, objectKey, type Wire } from "../../../lib/kube/KubeObject.ts";
 import { mapConcurrently } from "../../../lib/runtime/mapConcurrently.ts";
-import { isValidator } from "../../../webhook/inject/Pod.ts";
+import { isValidator } from "../../../lib/inject/Pod.ts";
 import { type Observed, seenItems } from "../../cluster/observe.ts";
 import type { ClusterApi } from "../../cluster/openCluster.ts";
 import { readWarning } from "../../cluster/podEvents.ts";
-import { type Finding, notVisible } from "../../Finding.ts";
+import { type Finding, notVisible } from "../../findings/Finding.ts";
 
 export type StatefulSet = KubeObject & Pick<Wire<V1StatefulSet>, "spec" | "status">;
 

@@ -1,5 +1,5 @@
 import { countQuorumSet, isAtRisk } from "../../../lib/contract/status/Quorum.ts";
-import type { Finding } from "../../Finding.ts";
+import type { Finding } from "../../findings/Finding.ts";
 import { listSome } from "../plainWords.ts";
 import type { Cores } from "./Cores.ts";
 import { findAbsent, type Group } from "./findAbsent.ts";

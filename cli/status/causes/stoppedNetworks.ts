@@ -1,6 +1,6 @@
 import { publicNetwork } from "../../../lib/contract/networks.ts";
 import { isStalled } from "../../../lib/contract/status/AgentStatus.ts";
-import type { Finding } from "../../Finding.ts";
+import type { Finding } from "../../findings/Finding.ts";
 import { countCores, describeSince, listSome } from "../plainWords.ts";
 import type { AgentReport } from "../readAgentReport.ts";
 import type { StatusObservation } from "../StatusObservation.ts";

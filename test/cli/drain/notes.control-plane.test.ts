@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { before, describe, test } from "node:test";
 import { openCluster } from "../../../cli/cluster/openCluster.ts";
-import type { Finding } from "../../../cli/Finding.ts";
+import type { Finding } from "../../../cli/findings/Finding.ts";
 import { runCommandLine } from "../../../cli/runCommandLine.ts";
 import { assessStatus } from "../../../cli/status/assessStatus.ts";
 import { observeStatus } from "../../../cli/status/observeStatus.ts";

@@ -5,9 +5,9 @@ import type { PodObservation } from "../../../cli/explain/observePods.ts";
 import { renderExplanations } from "../../../cli/explain/renderExplanation.ts";
 import { annotations, labels } from "../../../lib/contract/names.ts";
 import type { ClusterPod } from "../../../lib/kube/KubeObject.ts";
-import { readLimitRange } from "../../../webhook/inject/resources/LimitRange.ts";
-import { readResourceQuota } from "../../../webhook/inject/resources/ResourceQuota.ts";
-import { goldenCases } from "../../webhook/inject/goldenCases.ts";
+import { readLimitRange } from "../../../lib/inject/resources/LimitRange.ts";
+import { readResourceQuota } from "../../../lib/inject/resources/ResourceQuota.ts";
+import { goldenCases } from "../../lib/inject/goldenCases.ts";
 import { installation } from "../../../testkit/fixtures/installation.ts";
 import { livePod, namespaceObject, podObservation } from "./podObservation.ts";
 

@@ -5,7 +5,7 @@ import { parse } from "yaml";
 import { runCommandLine } from "../../../cli/runCommandLine.ts";
 import { RecordedTerminal } from "../../../testkit/programs/RecordedTerminal.ts";
 
-const golden = join(import.meta.dirname, "../../webhook/inject/golden");
+const golden = join(import.meta.dirname, "../../lib/inject/golden");
 const validator = join(golden, "minimal-validator/pod.yaml");
 
 async function run(args: readonly string[], input?: string) {

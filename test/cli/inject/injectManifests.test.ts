@@ -6,11 +6,11 @@ import * as fc from "fast-check";
 import { parse, parseAllDocuments, stringify } from "yaml";
 import { injectManifests } from "../../../cli/inject/injectManifests.ts";
 import { labels } from "../../../lib/contract/names.ts";
-import { planInjection } from "../../../webhook/inject/planInjection.ts";
-import { arbitraryPods } from "../../webhook/inject/arbitraryPods.ts";
-import { goldenCases } from "../../webhook/inject/goldenCases.ts";
+import { planInjection } from "../../../lib/inject/planInjection.ts";
+import { arbitraryPods } from "../../lib/inject/arbitraryPods.ts";
+import { goldenCases } from "../../lib/inject/goldenCases.ts";
 import { injectionContext } from "../../../testkit/fixtures/injectionContext.ts";
-import { patchPod } from "../../webhook/inject/patchPod.ts";
+import { patchPod } from "../../lib/inject/patchPod.ts";
 
 const { settings, server } = injectionContext();
 const options = { settings, serverMinor: server.minor, namespace: "validators", source: "test.yaml" };

@@ -7,12 +7,12 @@ import * as fc from "fast-check";
 import { injectManifests } from "../../../cli/inject/injectManifests.ts";
 import { endOfJson } from "../../../cli/manifest/splitStream.ts";
 import { labels } from "../../../lib/contract/names.ts";
-import { planInjection } from "../../../webhook/inject/planInjection.ts";
+import { planInjection } from "../../../lib/inject/planInjection.ts";
 import { useControlPlane } from "../../../testkit/api/control-plane/useControlPlane.ts";
-import { arbitraryPods } from "../../webhook/inject/arbitraryPods.ts";
-import { goldenCases } from "../../webhook/inject/goldenCases.ts";
+import { arbitraryPods } from "../../lib/inject/arbitraryPods.ts";
+import { goldenCases } from "../../lib/inject/goldenCases.ts";
 import { injectionContext } from "../../../testkit/fixtures/injectionContext.ts";
-import { patchPod } from "../../webhook/inject/patchPod.ts";
+import { patchPod } from "../../lib/inject/patchPod.ts";
 import { onlyAdditions } from "./onlyAdditions.ts";
 import { styledText } from "./styledText.ts";
 

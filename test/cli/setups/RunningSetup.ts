@@ -14,7 +14,7 @@ import { ApiError } from "../../../lib/kube/ApiError.ts";
 import type { KubeApi } from "../../../lib/kube/KubeApi.ts";
 import { type ClusterPod, type KubeObject, objectKey, type Service } from "../../../lib/kube/KubeObject.ts";
 import type { Clock } from "../../../lib/runtime/Clock.ts";
-import { planInjection } from "../../../webhook/inject/planInjection.ts";
+import { planInjection } from "../../../lib/inject/planInjection.ts";
 import { Provisioner } from "../../../webhook/provision/Provisioner.ts";
 import { ProvisionPrometheus } from "../../../webhook/provision/ProvisionPrometheus.ts";
 import { WatchedLimits } from "../../../webhook/WatchedLimits.ts";
@@ -26,7 +26,7 @@ import { ModelProbe } from "../../../testkit/core/fake/ModelProbe.ts";
 import { RecordedLog } from "../../../testkit/programs/RecordedLog.ts";
 import { slicesOfService } from "../../../testkit/cluster/slicesOfService.ts";
 import { SeededRandom } from "../../../testkit/time/SeededRandom.ts";
-import { patchPod } from "../../webhook/inject/patchPod.ts";
+import { patchPod } from "../../lib/inject/patchPod.ts";
 import { type CoreFacts, podsOf, type Setup } from "./Setup.ts";
 
 /** An API server with the chart installed. */

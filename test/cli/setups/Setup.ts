@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { parseAllDocuments } from "yaml";
 import { knownPassphrases } from "../../../lib/contract/networks.ts";
 import { type ClusterPod, type KubeObject, objectKey } from "../../../lib/kube/KubeObject.ts";
-import { corePortsOf } from "../../../webhook/inject/corePorts.ts";
+import { corePortsOf } from "../../../lib/inject/corePorts.ts";
 import { podOf } from "../../system/examples/podOf.ts";
 import type { CoreModelOptions } from "../../../testkit/core/fake/CoreModel.ts";
 

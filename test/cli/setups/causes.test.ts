@@ -6,7 +6,7 @@ import type { Explanation } from "../../../cli/explain/renderExplanation.ts";
 import { planFleet } from "../../../cli/report/planFleet.ts";
 import { renderStatus } from "../../../cli/status/renderStatus.ts";
 import type { Status } from "../../../cli/status/Status.ts";
-import { verdictCodes } from "../../../cli/Verdict.ts";
+import { verdictCodes } from "../../../cli/findings/Verdict.ts";
 import { ApiError } from "../../../lib/kube/ApiError.ts";
 import type { ClusterPod, KubeObject } from "../../../lib/kube/KubeObject.ts";
 import { neverAborted } from "../../../testkit/api/neverAborted.ts";

@@ -35,7 +35,7 @@ function quorum(agree: number, failAt: number): Quorum {
 
 /** The injected pod from the given golden directory. */
 function injectedPod(name: string, golden: string): ClusterPod {
-  const file = new URL(`../../webhook/inject/golden/${golden}/patched.yaml`, import.meta.url);
+  const file = new URL(`../../lib/inject/golden/${golden}/patched.yaml`, import.meta.url);
   const { spec } = parse(readFileSync(file, "utf8")) as Required<Pick<ClusterPod, "spec">>;
   return { ...podObject(name, true), spec };
 }

@@ -5,7 +5,7 @@ import { renderStatus } from "../../../cli/status/renderStatus.ts";
 import type { StatusObservation } from "../../../cli/status/StatusObservation.ts";
 import { labels } from "../../../lib/contract/names.ts";
 import type { ClusterPod } from "../../../lib/kube/KubeObject.ts";
-import { parseInjectionSettings } from "../../../webhook/inject/injectionSettings.ts";
+import { parseInjectionSettings } from "../../../lib/inject/injectionSettings.ts";
 import { installation } from "../../../testkit/fixtures/installation.ts";
 import {
   agentAnswer,

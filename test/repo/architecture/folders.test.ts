@@ -44,7 +44,7 @@ describe("the folders", () => {
   });
 
   it("would see an import that is not allowed", async () => {
-    assert.ok(!mayImport(folderOf("webhook/inject/Pod.ts"), folderOf("lib/kube/http/Transport.ts")));
+    assert.ok(!mayImport(folderOf("lib/inject/Pod.ts"), folderOf("lib/kube/http/Transport.ts")));
     assert.ok(!mayImport(folderOf("agent/core/CoreApi.ts"), folderOf("agent/PeerView.ts")));
     const { imports } = await readModule("agent/main.ts");
     assert.ok(imports.includes("./Agent.ts"), `imports of agent/main.ts are ${imports.join(", ")}`);

@@ -1,6 +1,6 @@
 import type { ControlPlane } from "../../../testkit/api/control-plane/useControlPlane.ts";
-import { LimitedNamespaces, asksWebhook } from "../../webhook/inject/LimitedNamespaces.ts";
-import type { StoredPod, Verdict } from "../../webhook/inject/LimitedNamespaces.ts";
+import { LimitedNamespaces, asksWebhook } from "../../lib/inject/LimitedNamespaces.ts";
+import type { StoredPod, Verdict } from "../../lib/inject/LimitedNamespaces.ts";
 
 /** Checks pods against a real API server, with and without injection. */
 export class CorpusServer {

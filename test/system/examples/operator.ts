@@ -79,7 +79,7 @@ describe("the operator", { skip: control.skip, timeout: 120_000 }, () => {
   });
 
   it("gives their pods the labels and containers that were recorded", async () => {
-    const file = "../../webhook/inject/golden/operator-validator-with-sidecar/pod.yaml";
+    const file = "../../lib/inject/golden/operator-validator-with-sidecar/pod.yaml";
     const recorded = parse(
       await readFile(new URL(file, import.meta.url), "utf8"),
     ) as StatefulSet["spec"]["template"];

@@ -4,9 +4,9 @@ import { it } from "node:test";
 import { parse, parseAllDocuments } from "yaml";
 import { labels as ownLabels } from "../../../lib/contract/names.ts";
 import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
-import type { InjectionDecision } from "../../../webhook/inject/InjectionDecision.ts";
-import { parseInjectionSettings } from "../../../webhook/inject/injectionSettings.ts";
-import { planInjection } from "../../../webhook/inject/planInjection.ts";
+import type { InjectionDecision } from "../../../lib/inject/InjectionDecision.ts";
+import { parseInjectionSettings } from "../../../lib/inject/injectionSettings.ts";
+import { planInjection } from "../../../lib/inject/planInjection.ts";
 import { listingOf } from "./listingOf.ts";
 import { podOf } from "./podOf.ts";
 

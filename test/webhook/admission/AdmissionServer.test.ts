@@ -6,7 +6,7 @@ import { connect } from "node:tls";
 import * as fc from "fast-check";
 import type { AdmissionResponse } from "../../../webhook/admission/admissionReview.ts";
 import { eventually, longPatience, patience } from "../../../testkit/time/eventually.ts";
-import { arbitraryPods } from "../inject/arbitraryPods.ts";
+import { arbitraryPods } from "../../lib/inject/arbitraryPods.ts";
 import { injectionContext } from "../../../testkit/fixtures/injectionContext.ts";
 import { admissionReview } from "./admissionReview.ts";
 import { selfSigned } from "./selfSigned.ts";

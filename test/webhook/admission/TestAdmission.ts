@@ -10,7 +10,7 @@ import type { AdmissionMetrics } from "../../../webhook/admission/WebhookMetrics
 import type { AdmissionLimits } from "../../../webhook/admission/admissionLimits.ts";
 import { admissionLimits } from "../../../webhook/admission/admissionLimits.ts";
 import { AdmissionServer } from "../../../webhook/admission/AdmissionServer.ts";
-import type { InjectionContext } from "../../../webhook/inject/InjectionDecision.ts";
+import type { InjectionContext } from "../../../lib/inject/InjectionDecision.ts";
 import { eventually, longPatience } from "../../../testkit/time/eventually.ts";
 import { injectionContext } from "../../../testkit/fixtures/injectionContext.ts";
 import { selfSigned } from "./selfSigned.ts";

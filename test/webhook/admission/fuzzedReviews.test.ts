@@ -4,10 +4,10 @@ import * as fc from "fast-check";
 import { buildResponse, readAdmissionReview } from "../../../webhook/admission/admissionReview.ts";
 import { decideRequest } from "../../../webhook/admission/ReviewHandler.ts";
 import { mutatedJson } from "../../soak/fuzz/fuzz.ts";
-import { arbitraryPods } from "../inject/arbitraryPods.ts";
-import { goldenCases } from "../inject/goldenCases.ts";
+import { arbitraryPods } from "../../lib/inject/arbitraryPods.ts";
+import { goldenCases } from "../../lib/inject/goldenCases.ts";
 import { injectionContext } from "../../../testkit/fixtures/injectionContext.ts";
-import { patchPod } from "../inject/patchPod.ts";
+import { patchPod } from "../../lib/inject/patchPod.ts";
 import { admissionReview } from "./admissionReview.ts";
 
 /** `npm run test:fuzz` draws 100,000. */

@@ -2,12 +2,12 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { ApiError } from "../../../lib/kube/ApiError.ts";
 import { Notifier } from "../../../lib/runtime/Notifier.ts";
-import { parseInjectionSettings } from "../../../webhook/inject/injectionSettings.ts";
+import { parseInjectionSettings } from "../../../lib/inject/injectionSettings.ts";
 import { ParameterLimits } from "../../../webhook/provision/ParameterLimits.ts";
 import { TroubledApi } from "../../../testkit/api/TroubledApi.ts";
 import { RecordedLog } from "../../../testkit/programs/RecordedLog.ts";
 import { VirtualClock } from "../../../testkit/time/VirtualClock.ts";
-import { readLimitRange } from "../../../webhook/inject/resources/LimitRange.ts";
+import { readLimitRange } from "../../../lib/inject/resources/LimitRange.ts";
 
 const minute = 60_000;
 

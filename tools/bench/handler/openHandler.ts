@@ -3,7 +3,7 @@ import { systemClock } from "../../../lib/runtime/Clock.ts";
 import { createLog } from "../../../lib/runtime/createLog.ts";
 import { ReviewHandler } from "../../../webhook/admission/ReviewHandler.ts";
 import { WebhookMetrics } from "../../../webhook/admission/WebhookMetrics.ts";
-import { parseInjectionSettings } from "../../../webhook/inject/injectionSettings.ts";
+import { parseInjectionSettings } from "../../../lib/inject/injectionSettings.ts";
 
 /** An AdmissionReview of a validator's pod, as the operator makes it, whose pod has at least `bytes` bytes as JSON. */
 export function makeReview(bytes: number): Buffer {

@@ -12,7 +12,7 @@ import type {
   Service,
   Wire,
 } from "../../../lib/kube/KubeObject.ts";
-import { hasCompleted } from "../../inject/Pod.ts";
+import { hasCompleted } from "../../../lib/inject/Pod.ts";
 import type { ListCopy } from "./list/ListCopy.ts";
 
 export type Subject = Wire<RbacV1Subject>;

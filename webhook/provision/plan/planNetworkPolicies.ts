@@ -2,7 +2,7 @@ import { names } from "../../../lib/contract/names.ts";
 import { compareText } from "../../../lib/contract/Peer.ts";
 import type { ClusterPod, KubeObject, NetworkPolicy } from "../../../lib/kube/KubeObject.ts";
 import type { LabelSelector } from "../../../lib/kube/matchesSelector.ts";
-import { hasCompleted } from "../../inject/Pod.ts";
+import { hasCompleted } from "../../../lib/inject/Pod.ts";
 import { isOwn, ownLabels } from "./ownership.ts";
 import { type ProvisionAction, planObject } from "./ProvisionAction.ts";
 import type { ProvisionObservation, ProvisionSettings } from "./ProvisionObservation.ts";

@@ -8,8 +8,8 @@ import {
 } from "../../../lib/contract/validatorServices.ts";
 import type { ClusterPod, Service } from "../../../lib/kube/KubeObject.ts";
 import { matchesSelector } from "../../../lib/kube/matchesSelector.ts";
-import { corePortsOf } from "../../inject/corePorts.ts";
-import { hasCompleted, isValidator } from "../../inject/Pod.ts";
+import { corePortsOf } from "../../../lib/inject/corePorts.ts";
+import { hasCompleted, isValidator } from "../../../lib/inject/Pod.ts";
 import { ownLabels } from "./ownership.ts";
 import { type ProvisionAction, planObject } from "./ProvisionAction.ts";
 import type { ProvisionObservation, ProvisionSettings } from "./ProvisionObservation.ts";

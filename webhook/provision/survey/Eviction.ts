@@ -2,7 +2,7 @@ import { prefix } from "../../../lib/contract/names.ts";
 import { readRecord } from "../../../lib/contract/readFields.ts";
 import type { Lease } from "../../../lib/kube/election/Lease.ts";
 import type { ClusterPod } from "../../../lib/kube/KubeObject.ts";
-import { hasEnded } from "../../inject/Pod.ts";
+import { hasEnded } from "../../../lib/inject/Pod.ts";
 import { isTerminating } from "./podHealth.ts";
 import type { PodObservation, PodSurvey } from "./surveyPods.ts";
 

@@ -1,7 +1,7 @@
 import type { ClusterPod } from "../../../lib/kube/KubeObject.ts";
 import { ChangeFilter } from "../../../lib/runtime/ChangeFilter.ts";
 import type { Notifier } from "../../../lib/runtime/Notifier.ts";
-import { describeOutdatedAgent } from "../../inject/describeOutdatedAgent.ts";
+import { describeOutdatedAgent } from "../../../lib/inject/describeOutdatedAgent.ts";
 import { Evictor, type EvictorOptions } from "./Evictor.ts";
 import {
   countByNamespace,

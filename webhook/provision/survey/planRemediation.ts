@@ -1,6 +1,6 @@
 import type { ClusterPod } from "../../../lib/kube/KubeObject.ts";
-import { hasCompleted } from "../../inject/Pod.ts";
-import { hasCoreProbe } from "../../inject/readiness.ts";
+import { hasCompleted } from "../../../lib/inject/Pod.ts";
+import { hasCoreProbe } from "../../../lib/inject/readiness.ts";
 import { type Eviction, evictedAnnotation, controllerOf, replacementsOf } from "./Eviction.ts";
 import { isReady, isTerminating, hasReadinessProbe, mayShareNetwork, mayVote } from "./podHealth.ts";
 import type { PodObservation, PodSurvey } from "./surveyPods.ts";

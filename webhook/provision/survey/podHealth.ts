@@ -1,8 +1,8 @@
 import { labels, names } from "../../../lib/contract/names.ts";
 import { publicNetwork } from "../../../lib/contract/networks.ts";
 import type { ClusterPod } from "../../../lib/kube/KubeObject.ts";
-import { isValidator, wantsAgent } from "../../inject/Pod.ts";
-import { hasCoreProbe, meshProxies } from "../../inject/readiness.ts";
+import { isValidator, wantsAgent } from "../../../lib/inject/Pod.ts";
+import { hasCoreProbe, meshProxies } from "../../../lib/inject/readiness.ts";
 
 export function isReady({ status }: ClusterPod): boolean {
   return status?.conditions?.some(({ type, status: state }) => type === "Ready" && state === "True") ?? false;

@@ -1,10 +1,10 @@
 import type { EventNote } from "../../../lib/kube/EventRecorder.ts";
 import type { ClusterPod } from "../../../lib/kube/KubeObject.ts";
-import { describeOutdatedAgent } from "../../inject/describeOutdatedAgent.ts";
-import type { InjectionSettings } from "../../inject/injectionSettings.ts";
-import type { planInjection } from "../../inject/planInjection.ts";
-import { type NamespaceLimits, withoutUsage } from "../../inject/resources/findObstacles.ts";
-import { hasEnded } from "../../inject/Pod.ts";
+import { describeOutdatedAgent } from "../../../lib/inject/describeOutdatedAgent.ts";
+import type { InjectionSettings } from "../../../lib/inject/injectionSettings.ts";
+import type { planInjection } from "../../../lib/inject/planInjection.ts";
+import { type NamespaceLimits, withoutUsage } from "../../../lib/inject/resources/findObstacles.ts";
+import { hasEnded } from "../../../lib/inject/Pod.ts";
 
 /** Pods that have or should have an agent. */
 export interface PodObservation {

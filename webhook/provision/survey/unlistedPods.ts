@@ -2,7 +2,7 @@ import { labels } from "../../../lib/contract/names.ts";
 import { isHelperName } from "../../../lib/contract/operatorHelpers.ts";
 import { type Peer, podsOfNode } from "../../../lib/contract/Peer.ts";
 import type { ClusterPod } from "../../../lib/kube/KubeObject.ts";
-import { hasEnded, isValidator } from "../../inject/Pod.ts";
+import { hasEnded, isValidator } from "../../../lib/inject/Pod.ts";
 
 /**
  * The keys of the pods that an entry covers. A StellarNode's entry covers both pods of a blue/green upgrade.

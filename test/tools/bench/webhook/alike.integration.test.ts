@@ -13,7 +13,7 @@ import {
   PeerCertificate,
 } from "../../../../tools/bench/webhook/peerContenders.ts";
 import { buildResponse } from "../../../../webhook/admission/admissionReview.ts";
-import { planInjection } from "../../../../webhook/inject/planInjection.ts";
+import { planInjection } from "../../../../lib/inject/planInjection.ts";
 import { lineProgress, prepareBinaries } from "../../../../testkit/api/control-plane/binaries.ts";
 import { kubeconfigText } from "../../../../testkit/api/kubeconfigText.ts";
 import { injectionContext } from "../../../../testkit/fixtures/injectionContext.ts";

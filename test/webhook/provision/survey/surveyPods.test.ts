@@ -2,12 +2,12 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { annotations, labels } from "../../../../lib/contract/names.ts";
 import type { ClusterPod } from "../../../../lib/kube/KubeObject.ts";
-import { parseInjectionSettings } from "../../../../webhook/inject/injectionSettings.ts";
-import { planInjection } from "../../../../webhook/inject/planInjection.ts";
-import type { NamespaceLimits } from "../../../../webhook/inject/resources/findObstacles.ts";
-import { readLimitRange } from "../../../../webhook/inject/resources/LimitRange.ts";
-import { readResourceQuota } from "../../../../webhook/inject/resources/ResourceQuota.ts";
-import { planPolicyInjection } from "../../../../webhook/policy/planPolicyInjection.ts";
+import { parseInjectionSettings } from "../../../../lib/inject/injectionSettings.ts";
+import { planInjection } from "../../../../lib/inject/planInjection.ts";
+import type { NamespaceLimits } from "../../../../lib/inject/resources/findObstacles.ts";
+import { readLimitRange } from "../../../../lib/inject/resources/LimitRange.ts";
+import { readResourceQuota } from "../../../../lib/inject/resources/ResourceQuota.ts";
+import { planPolicyInjection } from "../../../../lib/policy/planPolicyInjection.ts";
 import { surveyPods } from "../../../../webhook/provision/survey/surveyPods.ts";
 import { makePod } from "../../../../testkit/fixtures/makePod.ts";
 
