@@ -9,7 +9,7 @@ import { renderPeers } from "../../lib/contract/renderPeers.ts";
 import { ApiError } from "../../lib/kube/ApiError.ts";
 import { TroubledApi } from "../../testkit/api/TroubledApi.ts";
 import { VirtualClock } from "../../testkit/time/VirtualClock.ts";
-import { ApplierScene } from "../../testkit/programs/ApplierScene.ts";
+import { ApplierAmongCores } from "../../testkit/programs/ApplierAmongCores.ts";
 import { objects } from "../../testkit/fixtures/objects.ts";
 import { viewOf } from "../../testkit/fixtures/viewOf.ts";
 import { RunningDiscovery } from "./discover/RunningDiscovery.ts";
@@ -72,7 +72,7 @@ describe("faults of the operator's own discovery, in discovery", () => {
 
   it("5: the address is the pod's, as in Core's /peers, so a connected peer is not dialed again", async () => {
     const { peers } = viewOf(validators(3));
-    const scene = await new ApplierScene({ validators: 3 }).startHealthy();
+    const scene = await new ApplierAmongCores({ validators: 3 }).startHealthy();
     scene.publish(peers).run();
     await scene.clock.advance(120_000);
     assert.deepEqual(scene.states(), { v2: "connected", v3: "connected" });
@@ -90,7 +90,7 @@ describe("faults of the operator's own discovery, in discovery", () => {
     const files = renderPeers(peers);
     assert.equal(files["peers.mainnet.txt"], "10.0.9.1:11625\n");
     assert.doesNotMatch(files["peers.testnet.txt"] ?? "", /10\.0\.9\.1/);
-    const scene = await new ApplierScene({ validators: 3 }).startHealthy();
+    const scene = await new ApplierAmongCores({ validators: 3 }).startHealthy();
     scene.publish(peers).run();
     await scene.clock.advance(120_000);
     assert.deepEqual(Object.keys(scene.states()), ["v2", "v3"]);

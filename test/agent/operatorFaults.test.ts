@@ -13,7 +13,7 @@ import { TroubledApi } from "../../testkit/api/TroubledApi.ts";
 import { Candidate } from "../../testkit/programs/Candidate.ts";
 import { RecordedLog } from "../../testkit/programs/RecordedLog.ts";
 import { VirtualClock } from "../../testkit/time/VirtualClock.ts";
-import { ApplierScene } from "../../testkit/programs/ApplierScene.ts";
+import { ApplierAmongCores } from "../../testkit/programs/ApplierAmongCores.ts";
 import { makePeer } from "../../testkit/fixtures/makePeer.ts";
 import { makeStored } from "../../testkit/fixtures/makeStored.ts";
 import { emptyCluster, provisionSettings } from "../../testkit/fixtures/emptyCluster.ts";
@@ -101,7 +101,7 @@ describe("faults of the operator's own discovery, in publishing and applying", (
   });
 
   it("3: a Core without config-reload is connected too", async () => {
-    const scene = await new ApplierScene({ validators: 4 }).startHealthy();
+    const scene = await new ApplierAmongCores({ validators: 4 }).startHealthy();
     ends.push(() => scene.end());
     scene.publish().mount().run();
     await scene.clock.advance(60_000);
@@ -159,7 +159,7 @@ describe("faults of the operator's own discovery, in publishing and applying", (
   });
 
   it("12: Core's own answer decides its health: no reload while it catches up, even if its pod is ready", async () => {
-    const scene = await new ApplierScene({ core: { onConfigReload: () => [] } }).startHealthy();
+    const scene = await new ApplierAmongCores({ core: { onConfigReload: () => [] } }).startHealthy();
     ends.push(() => scene.end());
     scene.core.script = { state: "Catching up" };
     scene.publish().mount().run();

@@ -14,7 +14,7 @@ import { RecordedLog } from "../../testkit/programs/RecordedLog.ts";
 import { TroubledApi } from "../../testkit/api/TroubledApi.ts";
 import { VirtualClock } from "../../testkit/time/VirtualClock.ts";
 import { makeValidator } from "../../testkit/fixtures/makeValidator.ts";
-import { SelectionScene } from "./apply/SelectionScene.ts";
+import { ScriptedSelection } from "./apply/ScriptedSelection.ts";
 import { readSetup } from "./discover/readSetup.ts";
 import { slicesOfService } from "../../testkit/cluster/slicesOfService.ts";
 import { objects } from "../../testkit/fixtures/objects.ts";
@@ -82,7 +82,7 @@ describe("An agent beside a restored copy of its namespace", () => {
   it("takes only its own namespace and static peers from the mounted list, too", async () => {
     const own = makeValidator(1, { namespace: "live" });
     const fixed = makeValidator(2, { namespace: "", nodeType: "External" });
-    const scene = new SelectionScene([], "live");
+    const scene = new ScriptedSelection([], "live");
     scene.mount([
       fixed,
       makeValidator(3, { namespace: "drill" }),

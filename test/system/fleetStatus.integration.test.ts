@@ -17,9 +17,9 @@ import { sampleCommands } from "../../tools/demo/sampleCommands.ts";
 import { eventually, longPatience, patience } from "../../testkit/time/eventually.ts";
 import { runCommand } from "../../testkit/process/runCommand.ts";
 import type { LogLine } from "../../testkit/process/ManagedProcess.ts";
-import { FakeCores } from "../../testkit/core/StageCore.ts";
+import { FakeCores } from "../../testkit/core/LocalCore.ts";
 import { MemoryPlane } from "../../testkit/cluster/planes.ts";
-import { Stage } from "../../testkit/cluster/Stage.ts";
+import { LocalCluster } from "../../testkit/cluster/LocalCluster.ts";
 
 const folder = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 
@@ -37,7 +37,7 @@ function timeless(screen: string): string {
 describe("the command line beside real agents", () => {
   let directory: string;
   let plane: MemoryPlane;
-  let stage: Stage;
+  let stage: LocalCluster;
   const logged: LogLine[] = [];
 
   before(async () => {
@@ -46,7 +46,7 @@ describe("the command line beside real agents", () => {
     plane = await MemoryPlane.open({ rendered, directory });
     const dist = folder("../../dist");
     const onLine = (_program: string, line: LogLine): void => void logged.push(line);
-    stage = await Stage.open({
+    stage = await LocalCluster.open({
       plane,
       cores: new FakeCores(),
       namespace: "stellar",

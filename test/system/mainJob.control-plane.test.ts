@@ -9,8 +9,8 @@ import { useControlPlane } from "../../testkit/api/control-plane/useControlPlane
 import { Report } from "../../tools/demo/Report.ts";
 import { handOver, runSteps } from "../../tools/demo/steps.ts";
 import { RealPlane } from "../../testkit/cluster/planes.ts";
-import { Stage } from "../../testkit/cluster/Stage.ts";
-import { FakeCores, type StagedFakeCore } from "../../testkit/core/StageCore.ts";
+import { LocalCluster } from "../../testkit/cluster/LocalCluster.ts";
+import { FakeCores, type LocalFakeCore } from "../../testkit/core/LocalCore.ts";
 import { eventually, longPatience, patience } from "../../testkit/time/eventually.ts";
 
 const control = await useControlPlane(import.meta.url, { alone: true });
@@ -24,7 +24,7 @@ interface AgentStatus {
 
 describe("the main job on a real kube-apiserver", { skip: control.skip }, () => {
   let directory: string;
-  let stage: Stage<StagedFakeCore>;
+  let stage: LocalCluster<LocalFakeCore>;
   const output: string[] = [];
 
   before(async () => {
@@ -37,7 +37,7 @@ describe("the main job on a real kube-apiserver", { skip: control.skip }, () => 
       values: [`namespaceSelector.test-run=${control.prefix}`],
       close: control.close,
     });
-    stage = await Stage.open({
+    stage = await LocalCluster.open({
       plane,
       cores: new FakeCores(),
       namespace: `${control.prefix}-validators`,

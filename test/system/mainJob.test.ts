@@ -7,8 +7,8 @@ import { fileURLToPath } from "node:url";
 import { Report } from "../../tools/demo/Report.ts";
 import { runSteps } from "../../tools/demo/steps.ts";
 import { MemoryPlane } from "../../testkit/cluster/planes.ts";
-import { Stage } from "../../testkit/cluster/Stage.ts";
-import { FakeCores } from "../../testkit/core/StageCore.ts";
+import { LocalCluster } from "../../testkit/cluster/LocalCluster.ts";
+import { FakeCores } from "../../testkit/core/LocalCore.ts";
 
 const path = (relative: string): string => fileURLToPath(new URL(relative, import.meta.url));
 
@@ -16,7 +16,7 @@ it("the built webhook and agents do the main job, from the label to the killed l
   const directory = await mkdtemp(join(tmpdir(), "main-job-"));
   const plane = await MemoryPlane.open({ rendered: path("../charts/golden/default.yaml"), directory });
   const place = { namespace: "stellar", dist: path("../../dist"), directory };
-  const stage = await Stage.open({ plane, cores: new FakeCores(), ...place });
+  const stage = await LocalCluster.open({ plane, cores: new FakeCores(), ...place });
   try {
     const output: string[] = [];
     const report = new Report({ write: (text) => output.push(text) });

@@ -3,9 +3,9 @@ import { join } from "node:path";
 import { labels, names } from "../../lib/contract/names.ts";
 import type { KubeApi } from "../../lib/kube/KubeApi.ts";
 import type { KubeObject } from "../../lib/kube/KubeObject.ts";
-import { areConnected, LinkedStage } from "../../testkit/cluster/LinkedStage.ts";
+import { areConnected, LinkedLocalCluster } from "../../testkit/cluster/LinkedLocalCluster.ts";
 import { MemoryPlane } from "../../testkit/cluster/planes.ts";
-import type { StageCore, StageCores } from "../../testkit/core/StageCore.ts";
+import type { LocalCore, LocalCores } from "../../testkit/core/LocalCore.ts";
 import type { Report } from "./Report.ts";
 import { longPatience } from "../../testkit/time/eventually.ts";
 
@@ -21,7 +21,7 @@ interface CoreAnswer {
 interface ClusterOptions {
   readonly count: number;
   /** Makes the Cores of all clusters. */
-  readonly cores: StageCores<StageCore>;
+  readonly cores: LocalCores<LocalCore>;
   /** File with the chart's objects. */
   readonly rendered: string;
   /** Folder of the bundles. */
@@ -44,9 +44,9 @@ async function nameClusters(api: KubeApi, clusters: readonly string[]): Promise<
 }
 
 /** Starts `count` clusters, each with an in-memory API server, the webhook and no validator yet. */
-export async function openClusters(options: ClusterOptions): Promise<readonly LinkedStage[]> {
+export async function openClusters(options: ClusterOptions): Promise<readonly LinkedLocalCluster[]> {
   const { cores, count, dist, rendered } = options;
-  const open = async (name: string): Promise<LinkedStage> => {
+  const open = async (name: string): Promise<LinkedLocalCluster> => {
     const directory = join(options.directory, name);
     await mkdir(directory, { recursive: true });
     const others = clusterNames.slice(0, count).filter((other) => other !== name);
@@ -58,13 +58,13 @@ export async function openClusters(options: ClusterOptions): Promise<readonly Li
       server: clusterNames.indexOf(name),
       prepare,
     });
-    return LinkedStage.begin({ name, plane, cores, namespace: "stellar", dist, directory });
+    return LinkedLocalCluster.begin({ name, plane, cores, namespace: "stellar", dist, directory });
   };
   return Promise.all(clusterNames.slice(0, count).map(open));
 }
 
 /** Links the clusters, adds a validator, cuts one of them off and unlinks it. */
-export async function runClusterSteps(clusters: readonly LinkedStage[], report: Report): Promise<void> {
+export async function runClusterSteps(clusters: readonly LinkedLocalCluster[], report: Report): Promise<void> {
   const [first, ...others] = clusters;
   const last = others.at(-1);
   if (!first || !last) return;

@@ -9,9 +9,9 @@ import { startControlPlane } from "../../testkit/api/control-plane/startControlP
 import { RealCores } from "../../testkit/core/real/RealCores.ts";
 import { runCommand } from "../../testkit/process/runCommand.ts";
 import { MemoryPlane, type Plane, RealPlane } from "../../testkit/cluster/planes.ts";
-import type { LinkedStage } from "../../testkit/cluster/LinkedStage.ts";
-import { Stage } from "../../testkit/cluster/Stage.ts";
-import { FakeCores, type StageCore, type StageCores } from "../../testkit/core/StageCore.ts";
+import type { LinkedLocalCluster } from "../../testkit/cluster/LinkedLocalCluster.ts";
+import { LocalCluster } from "../../testkit/cluster/LocalCluster.ts";
+import { FakeCores, type LocalCore, type LocalCores } from "../../testkit/core/LocalCore.ts";
 import { clusterNames, openClusters, runClusterSteps } from "./clusters.ts";
 import { sampleCommands } from "./sampleCommands.ts";
 import { Report } from "./Report.ts";
@@ -88,7 +88,7 @@ function outerAddress(): string {
 }
 
 /** Real Cores if STELLAR_CORE_BIN is set, otherwise fakes. The first Cores form the quorum. */
-async function openCores({ clusters }: Options, directory: string): Promise<StageCores<StageCore>> {
+async function openCores({ clusters }: Options, directory: string): Promise<LocalCores<LocalCore>> {
   const binary = process.env["STELLAR_CORE_BIN"];
   if (!binary) return new FakeCores();
   const several = clusters > 1;
@@ -135,8 +135,8 @@ async function play(report: Report, options: Options): Promise<number> {
   const interrupted = interruption();
   const directory = await mkdtemp(join(tmpdir(), "stellar-peer-demo-"));
   let plane: Plane | undefined;
-  let stage: Stage | undefined;
-  let linked: readonly LinkedStage[] = [];
+  let stage: LocalCluster | undefined;
+  let linked: readonly LinkedLocalCluster[] = [];
   let passed: boolean | undefined;
   const runClusters = async (count: number): Promise<void> => {
     report.say(`Starting ${count} in-memory API servers and webhooks …`);
@@ -160,7 +160,7 @@ async function play(report: Report, options: Options): Promise<number> {
     plane = await openPlane(options, directory, report);
     const cores = await openCores(options, directory);
     const place = { namespace: "stellar", dist: folder("../../dist"), directory };
-    stage = await report.during("until the webhook is ready", Stage.open({ plane, cores, ...place }));
+    stage = await report.during("until the webhook is ready", LocalCluster.open({ plane, cores, ...place }));
     await runSteps(stage, report, folder("../../examples"));
     await runRolloutStep(stage, report, folder("../../dist/cli.js"));
     if (options.faults) await runFaults(stage, report);

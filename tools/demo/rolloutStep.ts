@@ -3,11 +3,11 @@ import { names } from "../../lib/contract/names.ts";
 import type { Deployment } from "../../lib/kube/KubeObject.ts";
 import { eventually, longPatience } from "../../testkit/time/eventually.ts";
 import { runCommand } from "../../testkit/process/runCommand.ts";
-import type { Stage } from "../../testkit/cluster/Stage.ts";
+import type { LocalCluster } from "../../testkit/cluster/LocalCluster.ts";
 import type { Report } from "./Report.ts";
 
 /** Gives the webhook's Deployment another image for agents and replaces its replicas, as `helm upgrade` does. */
-async function changeAgentImage(stage: Stage): Promise<void> {
+async function changeAgentImage(stage: LocalCluster): Promise<void> {
   const reference = {
     apiVersion: "apps/v1",
     kind: "Deployment",
@@ -30,7 +30,7 @@ async function changeAgentImage(stage: Stage): Promise<void> {
 }
 
 /** Upgrades one agent in place with the built command. A real API server can't reach agents on this machine. */
-export async function runRolloutStep(stage: Stage, report: Report, cli: string): Promise<void> {
+export async function runRolloutStep(stage: LocalCluster, report: Report, cli: string): Promise<void> {
   const { plane } = stage;
   if (!plane.node) return;
   await report.step("Upgrade an agent while its Core runs on", async (say) => {

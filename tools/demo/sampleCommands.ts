@@ -1,11 +1,11 @@
 import { names } from "../../lib/contract/names.ts";
-import type { Stage } from "../../testkit/cluster/Stage.ts";
+import type { LocalCluster } from "../../testkit/cluster/LocalCluster.ts";
 
 /**
  * Commands to paste into another terminal while the stage is open. The first sets up the others. `cli` is the path of
  * the CLI.
  */
-export function sampleCommands(stage: Stage, cli: string): readonly string[] {
+export function sampleCommands(stage: LocalCluster, cli: string): readonly string[] {
   const { namespace, plane } = stage;
   const tools = plane.tools === undefined ? "" : ` PATH="${plane.tools}:$PATH"`;
   // Without a kubelet, a real API server can't reach the agents.

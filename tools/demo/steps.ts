@@ -7,7 +7,7 @@ import type { KubeObject } from "../../lib/kube/KubeObject.ts";
 import { systemClock } from "../../lib/runtime/Clock.ts";
 import type { Pod, RunningAgent } from "../../testkit/cluster/Kubelet.ts";
 import { peersObjects } from "../../testkit/api/peersObjects.ts";
-import type { Stage } from "../../testkit/cluster/Stage.ts";
+import type { LocalCluster } from "../../testkit/cluster/LocalCluster.ts";
 import { wasHealthy } from "../../testkit/core/fake/CoreModel.ts";
 import type { Report } from "./Report.ts";
 import { longPatience, patience } from "../../testkit/time/eventually.ts";
@@ -20,7 +20,7 @@ const cutFor = 20_000;
 
 type Say = (line: string) => void;
 
-async function createFrom(stage: Stage, examples: string, file: string): Promise<readonly string[]> {
+async function createFrom(stage: LocalCluster, examples: string, file: string): Promise<readonly string[]> {
   const documents = parseAllDocuments(await readFile(join(examples, file), "utf8"));
   const created: string[] = [];
   for (const document of documents) {
@@ -41,7 +41,7 @@ function stopwatch(): () => number {
 
 /** The stage that the steps run on, and the report that shows their progress. */
 interface Play {
-  readonly stage: Stage;
+  readonly stage: LocalCluster;
   readonly report: Report;
 }
 
@@ -161,7 +161,7 @@ export async function handOver(
 }
 
 /** Checks in each Core's request log that it received config-reload only while healthy. */
-function assertReloadsWereHealthy(stage: Stage, say: Say): void {
+function assertReloadsWereHealthy(stage: LocalCluster, say: Say): void {
   let reloads = 0;
   for (const [pod, core] of stage.cores) {
     for (const request of core.requests.filter(({ target }) => target.includes("config-reload"))) {
@@ -179,7 +179,7 @@ function assertReloadsWereHealthy(stage: Stage, say: Say): void {
 }
 
 /** Runs the steps of the main use case in order. A failed step does not stop later steps. */
-export async function runSteps(stage: Stage, report: Report, examples: string): Promise<void> {
+export async function runSteps(stage: LocalCluster, report: Report, examples: string): Promise<void> {
   const play = { stage, report };
   let suspended = "gamma";
   await report.step("Label a namespace", async (say) => {
@@ -271,7 +271,7 @@ export async function runSteps(stage: Stage, report: Report, examples: string): 
   });
 }
 
-async function listed(stage: Stage): Promise<number> {
+async function listed(stage: LocalCluster): Promise<number> {
   const { data } = await stage.configMap();
   try {
     return (JSON.parse(data?.["peers.json"] ?? "") as unknown[]).length;
@@ -281,7 +281,7 @@ async function listed(stage: Stage): Promise<number> {
 }
 
 /** The steps that are too slow for the default demo: `npm run demo -- --faults`. */
-export async function runFaults(stage: Stage, report: Report): Promise<void> {
+export async function runFaults(stage: LocalCluster, report: Report): Promise<void> {
   await report.step("Break the list by hand, twice", async (say) => {
     for (const time of ["first", "second"]) {
       const body = { data: { "peers.json": "no list" } };

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { afterEach, describe, it } from "node:test";
 import type { PeerStatus } from "../../../lib/contract/status/AgentStatus.ts";
-import { ApplierScene, needingV2 } from "../../../testkit/programs/ApplierScene.ts";
+import { ApplierAmongCores, needingV2 } from "../../../testkit/programs/ApplierAmongCores.ts";
 import { makeValidator } from "../../../testkit/fixtures/makeValidator.ts";
 
 const minute = 60_000;
@@ -12,10 +12,10 @@ const three = makeValidator(3);
 const callsFrom = "192.168.1.5:11625";
 
 describe("an applier whose Core is called from an address that is not in the list", () => {
-  let scene: ApplierScene;
+  let scene: ApplierAmongCores;
 
-  async function open(): Promise<ApplierScene> {
-    scene = await new ApplierScene({ validators: 3, core: needingV2 }).startHealthy();
+  async function open(): Promise<ApplierAmongCores> {
+    scene = await new ApplierAmongCores({ validators: 3, core: needingV2 }).startHealthy();
     return scene;
   }
 

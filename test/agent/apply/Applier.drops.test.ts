@@ -4,12 +4,12 @@ import { coreFailure } from "../../../agent/core/readAnswer.ts";
 import type { Peer } from "../../../lib/contract/Peer.ts";
 import type { CoreModelOptions } from "../../../testkit/core/fake/CoreModel.ts";
 import { PublicPeers } from "../../../testkit/core/fake/PublicPeers.ts";
-import { ApplierScene, type ApplierSceneOptions } from "../../../testkit/programs/ApplierScene.ts";
+import { ApplierAmongCores, type ApplierAmongCoresOptions } from "../../../testkit/programs/ApplierAmongCores.ts";
 import { makeValidator } from "../../../testkit/fixtures/makeValidator.ts";
 
 const minute = 60_000;
 
-let scene: ApplierScene;
+let scene: ApplierAmongCores;
 
 afterEach(async () => {
   assert.deepEqual([...scene.core.database.bans], []);
@@ -20,7 +20,7 @@ const peer = (name: string) => scene.status().peers.find((each) => each.name ===
 const why = (name: string) => [peer(name)?.refusal?.reason, peer(name)?.refusal?.noDrop];
 const dropped = () => scene.core.drops.map(({ connection }) => connection.address);
 
-interface Crowding extends ApplierSceneOptions {
+interface Crowding extends ApplierAmongCoresOptions {
   readonly setting?: string;
   readonly slots?: number;
   /** Options that depend on the public peers' addresses. */
@@ -33,7 +33,7 @@ interface Crowding extends ApplierSceneOptions {
 async function crowded(options: Crowding = {}): Promise<readonly string[]> {
   const { coreOf, crowd, setting = "auto", siblings, slots = 3, validators = 3 } = options;
   const knownPeers = Array.from({ length: slots + 2 }, (_, index) => `198.18.0.${index + 1}:11625`);
-  scene = new ApplierScene({
+  scene = new ApplierAmongCores({
     ...options,
     validators,
     environment: { ...(setting && { DROP_PEERS: setting }), ...options.environment },
@@ -301,7 +301,7 @@ describe("an agent whose peer returns at a new address", () => {
   const moved = makeValidator(2, { ip: "10.0.1.2" });
 
   async function connected(setting: string): Promise<void> {
-    scene = await new ApplierScene({ validators: 3, environment: { DROP_PEERS: setting } }).startHealthy();
+    scene = await new ApplierAmongCores({ validators: 3, environment: { DROP_PEERS: setting } }).startHealthy();
     scene.publish().run();
     await scene.clock.advance(minute);
   }
@@ -325,7 +325,7 @@ describe("an agent whose peer returns at a new address", () => {
   for (const isMute of [false, true])
     it(`drops a dead connection that was made ${isMute ? "while Core did not answer" : "between two checks of Core"}`, async () => {
       let isFailing = false;
-      scene = await new ApplierScene({
+      scene = await new ApplierAmongCores({
         validators: 3,
         environment: { DROP_PEERS: "dead" },
         wrap: (core) => ({
@@ -355,7 +355,7 @@ describe("an agent whose peer returns at a new address", () => {
   ] as const;
   for (const [when, before, after] of renamings)
     it(`drops the dead connection of another namespace's validator that is renamed ${when}`, async () => {
-      scene = await new ApplierScene({ validators: 2, environment: { DROP_PEERS: "dead" } }).startHealthy();
+      scene = await new ApplierAmongCores({ validators: 2, environment: { DROP_PEERS: "dead" } }).startHealthy();
       const entry = makeValidator(2, { namespace: "tenant" });
       scene.publish([makeValidator(1), { ...entry, ...before }]).run();
       await scene.clock.advance(minute);
@@ -368,7 +368,7 @@ describe("an agent whose peer returns at a new address", () => {
     });
 
   it("drops the dead connection although Core's clock is slower than the agent's", async () => {
-    const wrap: ApplierSceneOptions["wrap"] = (core) => ({
+    const wrap: ApplierAmongCoresOptions["wrap"] = (core) => ({
       peers: async (signal) => {
         const result = await core.peers(signal);
         if (!result.ok) return result;
@@ -379,7 +379,7 @@ describe("an agent whose peer returns at a new address", () => {
         return { ...result, value: { ...result.value, connections } };
       },
     });
-    scene = await new ApplierScene({
+    scene = await new ApplierAmongCores({
       validators: 3,
       environment: { DROP_PEERS: "dead" },
       wrap,
@@ -435,7 +435,7 @@ describe("an agent whose peer returns at a new address", () => {
   });
 
   it("drops nothing for a tenant that claims another peer's node id and then moves", async () => {
-    scene = await new ApplierScene({ validators: 3, environment: { DROP_PEERS: "auto" } }).startHealthy();
+    scene = await new ApplierAmongCores({ validators: 3, environment: { DROP_PEERS: "auto" } }).startHealthy();
     const first = makeValidator(9, { namespace: "tenant", ip: "10.0.2.1" });
     const second = makeValidator(9, { namespace: "tenant", ip: "10.0.2.2" });
     const own = [makeValidator(1), makeValidator(3)];
@@ -451,7 +451,7 @@ describe("an agent whose peer returns at a new address", () => {
   });
 
   it("drops a dead connection at an advertised address that stays the same", async () => {
-    scene = new ApplierScene({ validators: 2, environment: { DROP_PEERS: "dead" } });
+    scene = new ApplierAmongCores({ validators: 2, environment: { DROP_PEERS: "dead" } });
     const advertised = makeValidator(2, { ip: "203.0.113.2" });
     let pod = makeValidator(2).peerString;
     const show = () => {
@@ -487,7 +487,7 @@ describe("an agent whose Core reaches a new pod before the API shows it", () => 
   }
 
   it("keeps a new connection through a Service that replaces one of two seconds", async () => {
-    scene = new ApplierScene({ validators: 2, environment: { DROP_PEERS: "dead" } });
+    scene = new ApplierAmongCores({ validators: 2, environment: { DROP_PEERS: "dead" } });
     let pod = first;
     scene.network.route(service, () => pod.peerString);
     const former = scene.join(first, { passive: true });
@@ -515,7 +515,7 @@ describe("an agent whose Core reaches a new pod before the API shows it", () => 
   ] as const;
   for (const [how, address, publish, pods] of ways)
     it(`keeps the live connection ${how}, and drops it once it is dead`, async () => {
-      scene = new ApplierScene({ validators: 2, environment: { DROP_PEERS: "dead" } });
+      scene = new ApplierAmongCores({ validators: 2, environment: { DROP_PEERS: "dead" } });
       let pod = first;
       const moveTo = (next: Peer) => {
         pod = next;
@@ -547,7 +547,7 @@ describe("an agent whose Core reaches a new pod before the API shows it", () => 
 
 describe("the agent of a returning validator", () => {
   it("names the dead connection that the others hold, and drops nothing", async () => {
-    scene = await new ApplierScene({ validators: 2, environment: { DROP_PEERS: "auto" } }).startHealthy();
+    scene = await new ApplierAmongCores({ validators: 2, environment: { DROP_PEERS: "auto" } }).startHealthy();
     scene.network.vanish(scene.core);
     scene.network.move(scene.core, "10.0.1.1:11625");
     scene.core.start();
@@ -566,7 +566,7 @@ describe("an agent whose peer advertises an address", () => {
   const pod = makeValidator(2).peerString;
 
   it("connects there, even if the peer starts just after a dial has failed", async () => {
-    scene = new ApplierScene({ validators: 2 });
+    scene = new ApplierAmongCores({ validators: 2 });
     scene.other(2).stop();
     scene.network.route(advertised.peerString, () => pod);
     scene.view.see([makeValidator(1), advertised], {

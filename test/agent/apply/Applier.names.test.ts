@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { afterEach, describe, it } from "node:test";
 import type { PeerStatus } from "../../../lib/contract/status/AgentStatus.ts";
-import { ApplierScene, needingV2 } from "../../../testkit/programs/ApplierScene.ts";
+import { ApplierAmongCores, needingV2 } from "../../../testkit/programs/ApplierAmongCores.ts";
 import { makeExternal } from "../../../testkit/fixtures/makeExternal.ts";
 import { makeValidator } from "../../../testkit/fixtures/makeValidator.ts";
 
@@ -10,12 +10,12 @@ const minute = 60_000;
 const [one, two] = [makeExternal(1), makeExternal(2)];
 
 describe("an applier with a static peer that has a name", () => {
-  let scene: ApplierScene;
+  let scene: ApplierAmongCores;
 
   /** Validators v1 and v2, and static peers. */
-  async function open(staticPeers: string): Promise<ApplierScene> {
+  async function open(staticPeers: string): Promise<ApplierAmongCores> {
     const environment = { STATIC_PEERS: staticPeers };
-    scene = await new ApplierScene({ validators: 2, environment, core: needingV2 }).startHealthy();
+    scene = await new ApplierAmongCores({ validators: 2, environment, core: needingV2 }).startHealthy();
     return scene;
   }
 

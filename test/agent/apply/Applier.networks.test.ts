@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { afterEach, describe, it } from "node:test";
 import { networkOf, unknownNetwork } from "../../../lib/contract/networks.ts";
-import { ApplierScene, type ApplierSceneOptions } from "../../../testkit/programs/ApplierScene.ts";
+import { ApplierAmongCores, type ApplierAmongCoresOptions } from "../../../testkit/programs/ApplierAmongCores.ts";
 import { makeValidator } from "../../../testkit/fixtures/makeValidator.ts";
 
 const testnet = "Test SDF Network ; September 2015";
@@ -12,15 +12,15 @@ const addresses = (...indexes: number[]) => indexes.map((index) => makeValidator
 const range = (from: number, to: number) => Array.from({ length: to - from + 1 }, (_, index) => from + index);
 
 describe("an agent among validators whose entries name no network", () => {
-  let scene: ApplierScene;
+  let scene: ApplierAmongCores;
 
   /** Starts v1's Core on `own`, and the others by index. */
   function open(
     own: string,
     others: Readonly<Record<string, readonly number[]>>,
-    options: ApplierSceneOptions = {},
+    options: ApplierAmongCoresOptions = {},
   ) {
-    scene = new ApplierScene({ validators: 1, core: { passphrase: own }, ...options });
+    scene = new ApplierAmongCores({ validators: 1, core: { passphrase: own }, ...options });
     scene.core.start();
     for (const [passphrase, indexes] of Object.entries(others))
       for (const index of indexes) scene.join(makeValidator(index), { passphrase });

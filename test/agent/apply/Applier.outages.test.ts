@@ -1,23 +1,23 @@
 import assert from "node:assert/strict";
 import { afterEach, describe, it } from "node:test";
 import type { CoreApi } from "../../../agent/core/CoreApi.ts";
-import { ApplierScene } from "../../../testkit/programs/ApplierScene.ts";
+import { ApplierAmongCores } from "../../../testkit/programs/ApplierAmongCores.ts";
 
 const minute = 60_000;
 
 describe("an applier with peers that are down", () => {
-  let scene: ApplierScene;
+  let scene: ApplierAmongCores;
 
   afterEach(() => scene.end());
 
   it("has a slow Core dial the living ones, although the dead come first in the list", async () => {
-    const wrap = (core: CoreApi, { clock }: ApplierScene): Partial<CoreApi> => ({
+    const wrap = (core: CoreApi, { clock }: ApplierAmongCores): Partial<CoreApi> => ({
       info: async (signal) => clock.sleep(1_000, signal).then(() => core.info(signal)),
       peers: async (signal) => clock.sleep(1_000, signal).then(() => core.peers(signal)),
       connect: async (ip, port, signal) =>
         clock.sleep(1_000, signal).then(() => core.connect(ip, port, signal)),
     });
-    scene = new ApplierScene({ validators: 9, wrap });
+    scene = new ApplierAmongCores({ validators: 9, wrap });
     for (const dead of [2, 3]) scene.other(dead).stop();
     scene.core.start();
     scene.publish().run();
@@ -30,7 +30,7 @@ describe("an applier with peers that are down", () => {
   });
 
   it("reports each outage of a peer, although another one never comes back", async () => {
-    scene = new ApplierScene({ validators: 5 });
+    scene = new ApplierAmongCores({ validators: 5 });
     scene.other(5).stop();
     await scene.startHealthy();
     scene.publish().run();
@@ -48,7 +48,7 @@ describe("an applier with peers that are down", () => {
   });
 
   it("reports the only validator of a network as healthy, but not one that is cut off from its network", async () => {
-    scene = new ApplierScene({ validators: 2 });
+    scene = new ApplierAmongCores({ validators: 2 });
     await scene.startHealthy();
     const [own = assert.fail()] = scene.peers;
     scene.publish([own]).run();
@@ -67,7 +67,7 @@ describe("an applier with peers that are down", () => {
         return answer.ok ? { ...answer, value: { ...answer.value, ...closing } } : answer;
       },
     });
-    scene = new ApplierScene({ validators: 1, core: { standalone: true }, wrap });
+    scene = new ApplierAmongCores({ validators: 1, core: { standalone: true }, wrap });
     scene.core.start();
     scene.publish().run();
     await scene.clock.advance(minute);
@@ -75,7 +75,7 @@ describe("an applier with peers that are down", () => {
   });
 
   it("confirms nothing while its Core is on another network, and reports no quorum", async () => {
-    scene = new ApplierScene({ validators: 5 });
+    scene = new ApplierAmongCores({ validators: 5 });
     scene.other(5).stop();
     await scene.startHealthy();
     scene.publish().run();

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { afterEach, describe, it } from "node:test";
 import type { Omission } from "../../../lib/contract/status/AgentStatus.ts";
-import { ApplierScene, type ApplierSceneOptions } from "../../../testkit/programs/ApplierScene.ts";
+import { ApplierAmongCores, type ApplierAmongCoresOptions } from "../../../testkit/programs/ApplierAmongCores.ts";
 import { makeExternal } from "../../../testkit/fixtures/makeExternal.ts";
 import { makeValidator } from "../../../testkit/fixtures/makeValidator.ts";
 
@@ -10,10 +10,10 @@ function omitted(name: string, reason: Omission["reason"]): Omission {
 }
 
 describe("what an agent reports beyond its planned connections", () => {
-  let scene: ApplierScene;
+  let scene: ApplierAmongCores;
 
-  function open(options: ApplierSceneOptions = {}): ApplierScene {
-    scene = new ApplierScene(options);
+  function open(options: ApplierAmongCoresOptions = {}): ApplierAmongCores {
+    scene = new ApplierAmongCores(options);
     scene.core.start();
     return scene.run();
   }

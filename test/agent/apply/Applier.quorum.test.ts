@@ -3,11 +3,11 @@ import { afterEach, describe, it } from "node:test";
 import type { Peer } from "../../../lib/contract/Peer.ts";
 import { CoreModel, type CoreModelOptions } from "../../../testkit/core/fake/CoreModel.ts";
 import { makeValidator } from "../../../testkit/fixtures/makeValidator.ts";
-import { ApplierScene, type ApplierSceneOptions } from "../../../testkit/programs/ApplierScene.ts";
+import { ApplierAmongCores, type ApplierAmongCoresOptions } from "../../../testkit/programs/ApplierAmongCores.ts";
 
 const minute = 60_000;
 
-let scene: ApplierScene;
+let scene: ApplierAmongCores;
 
 afterEach(() => scene.end());
 
@@ -47,7 +47,7 @@ async function longestGap(milliseconds: number): Promise<number> {
 /** v1 needs `top`, which it has in KNOWN_PEERS. The listed validators never call, and have quorums of their own. */
 function besideOthers(listed: readonly Peer[], setting = "auto", source = "view"): CoreModel {
   const core = { knownPeers: [outsideAt(1)], ...needing("v1", "top") };
-  scene = new ApplierScene({ validators: 1, environment: { DROP_PEERS: setting }, core });
+  scene = new ApplierAmongCores({ validators: 1, environment: { DROP_PEERS: setting }, core });
   for (const peer of listed) scene.join(peer, { passive: true, ...needing(peer.name) });
   if (source === "view") scene.publish([makeValidator(1), ...listed]);
   else scene.mount([makeValidator(1), ...listed]);
@@ -162,7 +162,7 @@ describe("an agent whose Core needs a validator that is not listed", () => {
         knownPeers: [outsideAt(1)],
         ...needing("v1", "top", isMember ? "v2" : "v1"),
       };
-      scene = new ApplierScene({
+      scene = new ApplierAmongCores({
         validators: 2,
         environment: { DROP_PEERS: "auto", MAX_DIALED_PEERS: "3" },
         core,
@@ -180,7 +180,7 @@ describe("an agent whose Core needs a validator that is not listed", () => {
 
   it("frees a slot within its budget again if Core has had its quorum in between", async () => {
     const core = { outboundSlots: 3, knownPeers: [outsideAt(1)], ...needing("v1", "top") };
-    scene = new ApplierScene({
+    scene = new ApplierAmongCores({
       validators: 2,
       environment: { DROP_PEERS: "auto", MAX_DIALED_PEERS: "3" },
       core,
@@ -244,7 +244,7 @@ describe("an agent whose Core needs a validator that is not listed", () => {
 
   it("gives no slot back while Core is connected to its whole quorum set", async () => {
     const core = { knownPeers: [outsideAt(1)], ...needing("v1", "top") };
-    scene = new ApplierScene({ validators: 3, environment: { DROP_PEERS: "auto" }, core });
+    scene = new ApplierAmongCores({ validators: 3, environment: { DROP_PEERS: "auto" }, core });
     for (const peer of scene.peers.slice(1)) scene.join(peer, { passive: true, ...needing(peer.name) });
     startOutside("top", 1, needing("top", "nobody"));
     scene.publish().run().core.start();
@@ -280,7 +280,7 @@ describe("an agent whose Core needs a validator that is not listed", () => {
 describe("an agent whose Core's quorum is all listed", () => {
   it("finds that out although a member first answered for another network", async () => {
     const member = makeValidator(4, { namespace: "tenant" });
-    scene = new ApplierScene({ validators: 3, core: { passive: true, ...needing("v1", "v2", "v3", "v4") } });
+    scene = new ApplierAmongCores({ validators: 3, core: { passive: true, ...needing("v1", "v2", "v3", "v4") } });
     scene.join(member, { passive: true, passphrase: "Another Net ; 2026" });
     scene.core.start();
     await scene
@@ -293,7 +293,7 @@ describe("an agent whose Core's quorum is all listed", () => {
   });
 
   it("dials eight validators in its first second, and asks none of them again", async () => {
-    scene = new ApplierScene({ validators: 9 });
+    scene = new ApplierAmongCores({ validators: 9 });
     scene.core.start();
     await scene.publish().run().clock.advance(1_100);
     assert.deepEqual([ours().length, scene.status().dialBudget], [8, undefined]);
@@ -304,7 +304,7 @@ describe("an agent whose Core's quorum is all listed", () => {
 });
 
 describe("an agent that makes room beside the relay of Core's quorum", () => {
-  interface Slots extends Pick<ApplierSceneOptions, "wrap"> {
+  interface Slots extends Pick<ApplierAmongCoresOptions, "wrap"> {
     /** The outside peers, oldest first. Those with `relay` in their name pass on the votes of `top`. */
     readonly names: readonly string[];
     readonly preferredKeys?: readonly string[];
@@ -313,7 +313,7 @@ describe("an agent that makes room beside the relay of Core's quorum", () => {
 
   async function fillSlots({ names, preferredKeys = [], waitMs = 20_000, wrap }: Slots): Promise<CoreModel> {
     const core = { outboundSlots: names.length, preferredKeys, passive: true, ...needing("v1", "top") };
-    scene = new ApplierScene({
+    scene = new ApplierAmongCores({
       validators: 2,
       environment: { DROP_PEERS: "auto" },
       core,
@@ -416,7 +416,7 @@ describe("an agent whose Core refuses members of its quorum set", () => {
       passive: true,
       quorumSet: { threshold: 1, members: ["v1", ...members.slice(1)] },
     };
-    scene = new ApplierScene({ validators: 1, environment: { DROP_PEERS: "auto" }, core });
+    scene = new ApplierAmongCores({ validators: 1, environment: { DROP_PEERS: "auto" }, core });
     for (const peer of listed) scene.join(peer, { passive: true });
     scene.core.start();
     for (let index = 1; index <= 8; index += 1)

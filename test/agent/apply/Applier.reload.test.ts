@@ -1,17 +1,17 @@
 import assert from "node:assert/strict";
 import { afterEach, describe, it } from "node:test";
-import { ApplierScene, needingV2 } from "../../../testkit/programs/ApplierScene.ts";
-import type { ApplierSceneOptions } from "../../../testkit/programs/ApplierScene.ts";
+import { ApplierAmongCores, needingV2 } from "../../../testkit/programs/ApplierAmongCores.ts";
+import type { ApplierAmongCoresOptions } from "../../../testkit/programs/ApplierAmongCores.ts";
 import { makeValidator } from "../../../testkit/fixtures/makeValidator.ts";
 
 const minute = 60_000;
 const four = ["10.0.0.2:11625", "10.0.0.3:11625", "10.0.0.4:11625"];
 
 describe("an applier and config-reload", () => {
-  const scenes: ApplierScene[] = [];
+  const scenes: ApplierAmongCores[] = [];
 
-  async function start(options: ApplierSceneOptions = {}): Promise<ApplierScene> {
-    const scene = await new ApplierScene({
+  async function start(options: ApplierAmongCoresOptions = {}): Promise<ApplierAmongCores> {
+    const scene = await new ApplierAmongCores({
       validators: 6,
       ...options,
       core: { ...needingV2, ...options.core },
@@ -21,7 +21,7 @@ describe("an applier and config-reload", () => {
   }
 
   /** Grows the API and the mounted list to `count` validators. */
-  async function grow(scene: ApplierScene, count: number): Promise<void> {
+  async function grow(scene: ApplierAmongCores, count: number): Promise<void> {
     scene.publish(scene.peers.slice(0, count)).mount();
     await scene.clock.advance(minute);
   }

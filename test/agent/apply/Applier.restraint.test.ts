@@ -2,17 +2,17 @@ import assert from "node:assert/strict";
 import { afterEach, describe, it } from "node:test";
 import type { CoreApi, CorePeer } from "../../../agent/core/CoreApi.ts";
 import type { CoreFault, CoreScript } from "../../../testkit/core/fake/CoreModel.ts";
-import { ApplierScene } from "../../../testkit/programs/ApplierScene.ts";
-import type { ApplierSceneOptions } from "../../../testkit/programs/ApplierScene.ts";
+import { ApplierAmongCores } from "../../../testkit/programs/ApplierAmongCores.ts";
+import type { ApplierAmongCoresOptions } from "../../../testkit/programs/ApplierAmongCores.ts";
 import { makeValidator } from "../../../testkit/fixtures/makeValidator.ts";
 
 const minute = 60_000;
 
 describe("an applier restrains itself:", () => {
-  const scenes: ApplierScene[] = [];
+  const scenes: ApplierAmongCores[] = [];
 
-  function open(options: ApplierSceneOptions = {}): ApplierScene {
-    const scene = new ApplierScene(options);
+  function open(options: ApplierAmongCoresOptions = {}): ApplierAmongCores {
+    const scene = new ApplierAmongCores(options);
     scenes.push(scene);
     return scene;
   }
@@ -83,7 +83,7 @@ describe("an applier restrains itself:", () => {
     });
 
   it("the last error disappears once nothing is left to do", async () => {
-    const wrap = (core: CoreApi, scene: ApplierScene): Partial<CoreApi> => ({
+    const wrap = (core: CoreApi, scene: ApplierAmongCores): Partial<CoreApi> => ({
       connect: (ip, port, signal) =>
         scene.clock.monotonic() < minute
           ? Promise.resolve({ ok: false, reason: "broken", detail: "ECONNRESET" })
@@ -99,7 +99,7 @@ describe("an applier restrains itself:", () => {
 
   for (const command of ["connect", "configReload"] as const)
     it(`the error of ${command} disappears when it works again, beside a peer that refuses Core`, async () => {
-      const wrap = (core: CoreApi, scene: ApplierScene): Partial<CoreApi> => ({
+      const wrap = (core: CoreApi, scene: ApplierAmongCores): Partial<CoreApi> => ({
         [command]: (...parameters: never[]) =>
           scene.clock.monotonic() < 3 * minute
             ? Promise.resolve({ ok: false, reason: "broken", detail: "ECONNRESET" })
@@ -202,7 +202,7 @@ describe("an applier restrains itself:", () => {
   });
 
   it("a peer whose handshake never ends is dialed with backoff, even if Core shows it now and then", async () => {
-    const wrap = (core: CoreApi, { clock }: ApplierScene): Partial<CoreApi> => ({
+    const wrap = (core: CoreApi, { clock }: ApplierAmongCores): Partial<CoreApi> => ({
       async peers(signal) {
         const peers = await core.peers(signal);
         const shown = clock.monotonic() % (2 * minute) < minute;
@@ -227,13 +227,13 @@ describe("an applier restrains itself:", () => {
   it("requests are sent one at a time, however slowly Core answers", async () => {
     let underWay = 0;
     let most = 0;
-    const slowly = (clock: ApplierScene["clock"]) => async (work: Promise<unknown>, signal: AbortSignal) => {
+    const slowly = (clock: ApplierAmongCores["clock"]) => async (work: Promise<unknown>, signal: AbortSignal) => {
       most = Math.max(most, (underWay += 1));
       await clock.sleep(700, signal);
       underWay -= 1;
       return work;
     };
-    const wrap = (core: CoreApi, { clock }: ApplierScene): Partial<CoreApi> => {
+    const wrap = (core: CoreApi, { clock }: ApplierAmongCores): Partial<CoreApi> => {
       const slow = slowly(clock) as <T>(work: Promise<T>, signal: AbortSignal) => Promise<T>;
       return {
         info: (signal) => slow(core.info(signal), signal),

@@ -4,7 +4,7 @@ import * as fc from "fast-check";
 import type { CoreApi } from "../../../agent/core/CoreApi.ts";
 import type { Peer } from "../../../lib/contract/Peer.ts";
 import type { CoreFault, CoreScript } from "../../../testkit/core/fake/CoreModel.ts";
-import { ApplierScene } from "../../../testkit/programs/ApplierScene.ts";
+import { ApplierAmongCores } from "../../../testkit/programs/ApplierAmongCores.ts";
 import { makeValidator } from "../../../testkit/fixtures/makeValidator.ts";
 
 /** An event that affects a Core or its agent. Some time passes after each event. */
@@ -48,7 +48,7 @@ const event: fc.Arbitrary<Event> = fc.oneof(
 );
 const events = fc.array(fc.tuple(event, fc.integer({ min: 0, max: 90_000 })), { maxLength: 25 });
 
-function happen(scene: ApplierScene, event: Event): void {
+function happen(scene: ApplierAmongCores, event: Event): void {
   const { core, network, peers, view } = scene;
   if (event.do === "script") core.script = event.script;
   if (event.do === "fault") core.fault = event.fault;
@@ -73,7 +73,7 @@ const hurried: readonly [Event, number][] = [
 ];
 
 /** Clears all faults. */
-function calm(scene: ApplierScene): void {
+function calm(scene: ApplierAmongCores): void {
   scene.core.script = {};
   scene.core.fault = undefined;
   scene.network.heal(scene.core);
@@ -82,7 +82,7 @@ function calm(scene: ApplierScene): void {
   scene.publish().mount();
 }
 
-function assertCareful(scene: ApplierScene): void {
+function assertCareful(scene: ApplierAmongCores): void {
   for (const { state, ledgerAgeSeconds, authenticatedPeers } of scene.reloads())
     assert.ok(
       state === "Synced!" && ledgerAgeSeconds < 15 && authenticatedPeers > 0,
@@ -105,7 +105,7 @@ function assertCareful(scene: ApplierScene): void {
  * True if the agent may dial the address now: either the latest view has it, or the view is stale and a list that
  * arrived after its last proof has it.
  */
-function mayBeDialed({ clock, mounted, view }: ApplierScene, address: string): boolean {
+function mayBeDialed({ clock, mounted, view }: ApplierAmongCores, address: string): boolean {
   const names = (peers: readonly Peer[] | undefined): boolean =>
     peers?.some(({ peerString }) => peerString === address) === true;
   if (names(view.peers)) return true;
@@ -116,7 +116,7 @@ function mayBeDialed({ clock, mounted, view }: ApplierScene, address: string): b
 }
 
 /** Records forbidden dials in `wrong`. */
-function watching(wrong: string[]): (core: CoreApi, scene: ApplierScene) => Partial<CoreApi> {
+function watching(wrong: string[]): (core: CoreApi, scene: ApplierAmongCores) => Partial<CoreApi> {
   return (core, scene) => ({
     connect: (ip, port, signal) => {
       if (!mayBeDialed(scene, `${ip}:${port}`)) wrong.push(`${ip}:${port} at ${scene.clock.monotonic()} ms`);
@@ -133,7 +133,7 @@ for (const reload of ["auto", "http", "connect"])
     await fc.assert(
       fc.asyncProperty(events, fc.boolean(), async (events, supported) => {
         const wrong: string[] = [];
-        const scene: ApplierScene = new ApplierScene({
+        const scene: ApplierAmongCores = new ApplierAmongCores({
           validators,
           environment: { RELOAD: reload },
           wrap: watching(wrong),

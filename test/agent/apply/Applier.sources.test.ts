@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { afterEach, describe, it } from "node:test";
 import type { CoreApi } from "../../../agent/core/CoreApi.ts";
 import type { Peer } from "../../../lib/contract/Peer.ts";
-import { ApplierScene, needingV2 } from "../../../testkit/programs/ApplierScene.ts";
-import type { ApplierSceneOptions } from "../../../testkit/programs/ApplierScene.ts";
+import { ApplierAmongCores, needingV2 } from "../../../testkit/programs/ApplierAmongCores.ts";
+import type { ApplierAmongCoresOptions } from "../../../testkit/programs/ApplierAmongCores.ts";
 import { makeDocument } from "../../../testkit/fixtures/makeDocument.ts";
 import { makeValidator } from "../../../testkit/fixtures/makeValidator.ts";
 
@@ -12,7 +12,7 @@ const minute = 60_000;
 const stranger = makeValidator(66);
 
 /** Delays the responses to `/info` and `/peers` by 4 s. */
-function slowly(core: CoreApi, { clock }: ApplierScene): Partial<CoreApi> {
+function slowly(core: CoreApi, { clock }: ApplierAmongCores): Partial<CoreApi> {
   const late = async <T>(ask: () => Promise<T>, signal: AbortSignal): Promise<T> => {
     await clock.sleep(4_000, signal);
     return ask();
@@ -24,11 +24,11 @@ function slowly(core: CoreApi, { clock }: ApplierScene): Partial<CoreApi> {
 }
 
 describe("an applier between its view and the mounted list", () => {
-  const scenes: ApplierScene[] = [];
+  const scenes: ApplierAmongCores[] = [];
 
   /** Opens a scene with a healthy Core, and another Core at the stranger's address. */
-  async function open(options: ApplierSceneOptions = {}): Promise<ApplierScene> {
-    const scene = await new ApplierScene({
+  async function open(options: ApplierAmongCoresOptions = {}): Promise<ApplierAmongCores> {
+    const scene = await new ApplierAmongCores({
       validators: 5,
       ...options,
       core: { ...needingV2, ...options.core },
@@ -39,7 +39,7 @@ describe("an applier between its view and the mounted list", () => {
   }
 
   /** Opens a scene where the view and the mounted list have v1 to v4, and Core is connected to them. */
-  async function settle(options: ApplierSceneOptions = {}): Promise<ApplierScene> {
+  async function settle(options: ApplierAmongCoresOptions = {}): Promise<ApplierAmongCores> {
     const scene = await open(options);
     scene.publish(scene.peers.slice(0, 4)).mount().run();
     await scene.clock.advance(minute);
@@ -47,7 +47,7 @@ describe("an applier between its view and the mounted list", () => {
     return scene;
   }
 
-  function sources(scene: ApplierScene): readonly unknown[] {
+  function sources(scene: ApplierAmongCores): readonly unknown[] {
     return scene.log.about("peers.source").map(({ source }) => source);
   }
 
@@ -204,6 +204,6 @@ describe("an applier between its view and the mounted list", () => {
   });
 });
 
-function mountedNow({ clock }: ApplierScene, peers: readonly Peer[]): ApplierScene["mounted"] {
+function mountedNow({ clock }: ApplierAmongCores, peers: readonly Peer[]): ApplierAmongCores["mounted"] {
   return { document: makeDocument(peers), receivedAt: clock.monotonic() };
 }

@@ -3,7 +3,7 @@ import { afterEach, describe, it } from "node:test";
 import type { CoreApi } from "../../../agent/core/CoreApi.ts";
 import { planDialing } from "../../../agent/apply/choose/planDialing.ts";
 import type { Peer } from "../../../lib/contract/Peer.ts";
-import { ApplierScene, type ApplierSceneOptions } from "../../../testkit/programs/ApplierScene.ts";
+import { ApplierAmongCores, type ApplierAmongCoresOptions } from "../../../testkit/programs/ApplierAmongCores.ts";
 import { makeValidator } from "../../../testkit/fixtures/makeValidator.ts";
 
 const minute = 60_000;
@@ -17,7 +17,7 @@ function restless(turn: number): Peer {
 }
 
 /** Each command takes a second. */
-function slowly(core: CoreApi, { clock }: ApplierScene): Partial<CoreApi> {
+function slowly(core: CoreApi, { clock }: ApplierAmongCores): Partial<CoreApi> {
   return {
     info: async (signal) => clock.sleep(1_000, signal).then(() => core.info(signal)),
     peers: async (signal) => clock.sleep(1_000, signal).then(() => core.peers(signal)),
@@ -27,10 +27,10 @@ function slowly(core: CoreApi, { clock }: ApplierScene): Partial<CoreApi> {
 }
 
 describe("an applier with a tenant in another namespace", () => {
-  let scene: ApplierScene;
+  let scene: ApplierAmongCores;
 
-  function open(options: ApplierSceneOptions): ApplierScene {
-    scene = new ApplierScene(options);
+  function open(options: ApplierAmongCoresOptions): ApplierAmongCores {
+    scene = new ApplierAmongCores(options);
     return scene;
   }
 

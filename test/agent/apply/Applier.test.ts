@@ -1,17 +1,17 @@
 import assert from "node:assert/strict";
 import { afterEach, describe, it } from "node:test";
-import { ApplierScene, needingV2 } from "../../../testkit/programs/ApplierScene.ts";
-import type { ApplierSceneOptions } from "../../../testkit/programs/ApplierScene.ts";
+import { ApplierAmongCores, needingV2 } from "../../../testkit/programs/ApplierAmongCores.ts";
+import type { ApplierAmongCoresOptions } from "../../../testkit/programs/ApplierAmongCores.ts";
 import { makeExternal } from "../../../testkit/fixtures/makeExternal.ts";
 import { makeValidator } from "../../../testkit/fixtures/makeValidator.ts";
 
 const minute = 60_000;
 
 describe("an applier", () => {
-  const scenes: ApplierScene[] = [];
+  const scenes: ApplierAmongCores[] = [];
 
-  function open(options: ApplierSceneOptions = {}): ApplierScene {
-    const scene = new ApplierScene(options);
+  function open(options: ApplierAmongCoresOptions = {}): ApplierAmongCores {
+    const scene = new ApplierAmongCores(options);
     scenes.push(scene);
     return scene;
   }

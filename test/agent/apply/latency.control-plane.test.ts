@@ -7,7 +7,7 @@ import { freePort } from "../../../testkit/network/freePort.ts";
 import { eventually, longPatience, patience } from "../../../testkit/time/eventually.ts";
 import { patientCall } from "../../../testkit/api/neverAborted.ts";
 import { objects } from "../../../testkit/fixtures/objects.ts";
-import { ConnectingScene } from "./ConnectingScene.ts";
+import { AgentWithFakeCore } from "./AgentWithFakeCore.ts";
 import { makeValidator } from "../../../testkit/fixtures/makeValidator.ts";
 
 const control = await useControlPlane(import.meta.url);
@@ -27,7 +27,7 @@ async function unreachable(): Promise<HttpKubeApi> {
 
 /** Adds one validator at a time. Rejects unless the agent confirms Core's connection to each. */
 async function connectEach(
-  scene: ConnectingScene,
+  scene: AgentWithFakeCore,
   change: (count: number) => Promise<unknown>,
 ): Promise<void> {
   await change(2);
@@ -70,7 +70,7 @@ describe("a connection of Core to a new validator", { skip: control.skip }, () =
     const { apiVersion, kind } = slice;
     const reference = { apiVersion, kind, namespace, name: "validators" };
     const api = new HttpKubeApi({ connection: control.adminConnection, clock: systemClock });
-    const scene = await ConnectingScene.open({ api, namespace, selector, validators: rounds + 2 });
+    const scene = await AgentWithFakeCore.open({ api, namespace, selector, validators: rounds + 2 });
     ends.push(() => scene.close());
     await connectEach(scene, (count) =>
       admin.patch(reference, { type: "merge", body: { endpoints: endpointsOf(count) } }, call),
@@ -79,7 +79,7 @@ describe("a connection of Core to a new validator", { skip: control.skip }, () =
 
   it("is confirmed after the mounted file changes, without the API", async () => {
     const api = await unreachable();
-    const scene = await ConnectingScene.open({ api, selector, validators: rounds + 2 });
+    const scene = await AgentWithFakeCore.open({ api, selector, validators: rounds + 2 });
     ends.push(() => scene.close());
     await connectEach(scene, (count) => scene.mount(count));
   });

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import * as fc from "fast-check";
-import { StartingFleet, type PodStart } from "./StartingFleet.ts";
+import { StartingValidators, type PodStart } from "./StartingValidators.ts";
 
 /** Milliseconds from the last start of a Core until all are in one component that closes ledgers. */
 const bound = 15_000;
@@ -41,7 +41,7 @@ describe("validators that start together with new addresses and empty peer table
       });
       await fc.assert(
         fc.asyncProperty(draw, async ({ pods, ...rest }) => {
-          const fleet = new StartingFleet({ ...rest, pods: together(...pods) });
+          const fleet = new StartingValidators({ ...rest, pods: together(...pods) });
           await fleet.time.runUntil(fleet.lastStart + bound);
           assert.equal(fleet.component().size, size, "one component");
           for (const core of fleet.cores) {

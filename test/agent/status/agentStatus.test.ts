@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { it } from "node:test";
 import validateStatus from "../../../lib/contract/status/agentStatus.schema.generated.js";
-import { World } from "../../soak/simulation/World.ts";
+import { Simulation } from "../../soak/simulation/Simulation.ts";
 
 interface Schema {
   readonly properties?: Readonly<Record<string, Schema>>;
@@ -21,7 +21,7 @@ function findUnknown(value: unknown, { items, properties }: Schema, path = ""): 
 
 it("an agent's answer to /status fits its schema, from the start until all validators are connected", async () => {
   const schema = JSON.parse(await readFile("lib/contract/status/agentStatus.schema.json", "utf8")) as Schema;
-  const world = new World(1);
+  const world = new Simulation(1);
   await world.open();
   const seen = new Set<string>();
   for (const moment of [0, 1_000, 5_000, 60_000]) {

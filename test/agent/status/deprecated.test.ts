@@ -3,10 +3,10 @@ import { describe, it } from "node:test";
 import { AgentMetrics } from "../../../agent/status/AgentMetrics.ts";
 import { formerEventField, withDeprecatedFields } from "../../../agent/status/deprecated.ts";
 import { createLog } from "../../../lib/runtime/createLog.ts";
-import { World } from "../../soak/simulation/World.ts";
+import { Simulation } from "../../soak/simulation/Simulation.ts";
 
 describe("the deprecated fields of /status", async () => {
-  const world = new World(1);
+  const world = new Simulation(1);
   await world.open();
   const starting = world.agents().map((agent) => withDeprecatedFields(agent.status()));
   await world.time.runUntil(180_000);

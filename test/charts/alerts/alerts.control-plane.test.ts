@@ -25,7 +25,7 @@ import { ProvisionPrometheus } from "../../../webhook/provision/ProvisionPrometh
 import { ProvisionReport } from "../../../webhook/provision/report/ProvisionReport.ts";
 import { ListCheck } from "../../../webhook/provision/survey/ListCheck.ts";
 import { Surveyor } from "../../../webhook/provision/survey/Surveyor.ts";
-import { ApplierScene } from "../../../testkit/programs/ApplierScene.ts";
+import { ApplierAmongCores } from "../../../testkit/programs/ApplierAmongCores.ts";
 import { makeDocument } from "../../../testkit/fixtures/makeDocument.ts";
 import { ScriptedPeerView } from "../../../testkit/programs/ScriptedPeerView.ts";
 import { unasked } from "../../../testkit/fixtures/unasked.ts";
@@ -34,16 +34,16 @@ import { makeStored } from "../../../testkit/fixtures/makeStored.ts";
 import { useControlPlane } from "../../../testkit/api/control-plane/useControlPlane.ts";
 import type { CoreModel } from "../../../testkit/core/fake/CoreModel.ts";
 import { ModelCoreApi } from "../../../testkit/core/fake/ModelCoreApi.ts";
-import { NetworkScene } from "../../../testkit/core/fake/NetworkScene.ts";
+import { ModelCores } from "../../../testkit/core/fake/ModelCores.ts";
 import { TroubledApi } from "../../../testkit/api/TroubledApi.ts";
 import { RecordedLog } from "../../../testkit/programs/RecordedLog.ts";
-import { LinkedScene } from "../../../testkit/programs/LinkedScene.ts";
+import { FollowingClusters } from "../../../testkit/programs/FollowingClusters.ts";
 import { makePod } from "../../../testkit/fixtures/makePod.ts";
 import { earlierAgent } from "../prometheus/earlierAgent.ts";
 import { checkRules, promtool, testRules } from "../prometheus/promtool.ts";
 import { readMonitoring } from "../prometheus/readMonitoring.ts";
 import { Recording } from "../prometheus/Recording.ts";
-import { AlertScene } from "./AlertScene.ts";
+import { ScrapedPrograms } from "./ScrapedPrograms.ts";
 
 const control = await useControlPlane(import.meta.url);
 
@@ -76,7 +76,7 @@ const rules = skip ? [] : (await readMonitoring(control)).rules;
  * `provision`, then call `scene.after(minutes, alert)`.
  */
 describe("each alert of the chart, by the fault that it is for", { skip }, () => {
-  let scene: AlertScene;
+  let scene: ScrapedPrograms;
   let webhook: WebhookMetrics;
   let provision: ProvisionPrometheus;
   const fired = new Set<string>();
@@ -102,7 +102,7 @@ describe("each alert of the chart, by the fault that it is for", { skip }, () =>
   }
 
   beforeEach(() => {
-    scene = new AlertScene(rules, fired);
+    scene = new ScrapedPrograms(rules, fired);
     webhook = new WebhookMetrics("1", installation);
     webhook.provisioning(true);
     provision = new ProvisionPrometheus(webhook.registry);
@@ -286,7 +286,7 @@ describe("each alert of the chart, by the fault that it is for", { skip }, () =>
 
   it("StellarPeerQuorumAtRisk: one of three validators stops", async () => {
     const { apply } = agent();
-    const network = new NetworkScene({ quorum: 2 });
+    const network = new ModelCores({ quorum: 2 });
     const cores = network.startMany(3);
     for (const core of cores) for (const other of cores) network.network.connect(core, other.address);
     const [core, last] = cores as [CoreModel, CoreModel];
@@ -376,7 +376,7 @@ describe("each alert of the chart, by the fault that it is for", { skip }, () =>
 
   it("StellarPeerLinkStale: the API server of a linked cluster is away", async () => {
     const { clock } = scene;
-    const clusters = new LinkedScene(clock);
+    const clusters = new FollowingClusters(clock);
     const [east, west] = [clusters.cluster("east"), clusters.cluster("west")];
     await east.publish([makePeer(1)]);
     await west.link("east");
@@ -435,7 +435,7 @@ describe("each alert of the chart, by the fault that it is for", { skip }, () =>
 
   it("StellarPeerCoreNotConnected: one of the peers is down", async () => {
     const metrics = agent();
-    const applier = new ApplierScene();
+    const applier = new ApplierAmongCores();
     await applier.startHealthy();
     applier.other(4).stop();
     applier.publish().run();

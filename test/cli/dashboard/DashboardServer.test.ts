@@ -6,14 +6,14 @@ import { after, before, describe, test } from "node:test";
 import { DashboardServer } from "../../../cli/dashboard/DashboardServer.ts";
 import { eventually, patience } from "../../../testkit/time/eventually.ts";
 import { fleetObservation } from "../report/fleetObservation.ts";
-import { StagedFleets } from "./StagedFleets.ts";
+import { FakeFleetWatch } from "./FakeFleetWatch.ts";
 import { fleetOf } from "../report/fleetOf.ts";
 
 const assets = { script: "show()", style: "p {}", mapStyle: "" };
 const fleet = fleetOf(fleetObservation(3, 0));
 
 describe("the dashboard's server", () => {
-  const fleets = new StagedFleets(fleet);
+  const fleets = new FakeFleetWatch(fleet);
   const asked: string[] = [];
   let server: DashboardServer;
 

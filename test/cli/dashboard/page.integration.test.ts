@@ -14,7 +14,7 @@ import { findTool } from "../../../testkit/process/findTool.ts";
 import { fleetObservation, withAbsentNodes } from "../report/fleetObservation.ts";
 import { statusObservation } from "../../../testkit/fixtures/statusObservation.ts";
 import { shrinkPicture } from "./shrinkPicture.ts";
-import { StagedFleets } from "./StagedFleets.ts";
+import { FakeFleetWatch } from "./FakeFleetWatch.ts";
 import { fleetOf } from "../report/fleetOf.ts";
 
 /** PICTURES=1 retakes the screenshots for the documentation. */
@@ -83,7 +83,7 @@ if (skip) test(suite, { skip });
 else describe(suite, pageTests);
 
 function pageTests(): void {
-  const fleets = new StagedFleets(failingAmong(3, -1));
+  const fleets = new FakeFleetWatch(failingAmong(3, -1));
   const seen = { problems: [] as string[], requests: [] as string[] };
   let browser: Browser;
   let server: DashboardServer;

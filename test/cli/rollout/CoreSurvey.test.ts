@@ -8,14 +8,14 @@ import { annotations } from "../../../lib/contract/names.ts";
 import { ApiError } from "../../../lib/kube/ApiError.ts";
 import { neverAborted as signal } from "../../../testkit/api/neverAborted.ts";
 import { namespace } from "../../../testkit/cluster/RolloutCluster.ts";
-import { RolloutScene } from "./RolloutScene.ts";
+import { CoresInRollout } from "./CoresInRollout.ts";
 import type { PodPort } from "../../../cli/cluster/ClusterClient.ts";
 
 type Forward = (pod: PodPort, path: string) => Promise<unknown>;
 
 /** Four validators. `intercept` stands between the survey and their Cores. */
 async function setUp(intercept: (pod: PodPort, path: string, forward: Forward) => Promise<unknown>) {
-  const scene = await RolloutScene.open("abcd");
+  const scene = await CoresInRollout.open("abcd");
   const { clock, cluster } = scene;
   const forward = cluster.forwardPod.bind(cluster);
   cluster.forwardPod = (pod, path) => intercept(pod, path, forward);

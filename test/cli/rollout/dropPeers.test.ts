@@ -2,10 +2,10 @@ import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { assessStatus } from "../../../cli/status/assessStatus.ts";
 import { statusObservation } from "../../../testkit/fixtures/statusObservation.ts";
-import { RolloutScene } from "./RolloutScene.ts";
+import { CoresInRollout } from "./CoresInRollout.ts";
 
-async function upgraded(): Promise<RolloutScene> {
-  const scene = await RolloutScene.open("abcd", { omits: "DROP_PEERS" });
+async function upgraded(): Promise<CoresInRollout> {
+  const scene = await CoresInRollout.open("abcd", { omits: "DROP_PEERS" });
   await scene.cluster.install("2.0.0");
   return scene;
 }

@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import { interruptedAt, printedCommand, RolloutScene } from "./RolloutScene.ts";
+import { interruptedAt, printedCommand, CoresInRollout } from "./CoresInRollout.ts";
 
 const move = "--yes --restart --node old";
 
 /** All validators but the last two run on the node `old`. New pods start on `new`. */
-async function open(letters: string, { unschedulable = true } = {}): Promise<RolloutScene> {
+async function open(letters: string, { unschedulable = true } = {}): Promise<CoresInRollout> {
   const schedule = (pod: string) => (letters.slice(-2).includes(pod.charAt(0)) ? "new" : "old");
-  const scene = await RolloutScene.open(letters, { schedule });
+  const scene = await CoresInRollout.open(letters, { schedule });
   await scene.cluster.add({
     apiVersion: "v1",
     kind: "Node",

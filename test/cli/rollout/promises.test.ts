@@ -6,7 +6,7 @@ import { RecordedTerminal } from "../../../testkit/programs/RecordedTerminal.ts"
 import type { PodPolicy } from "../../../testkit/cluster/RolloutCluster.ts";
 import { SeededRandom } from "../../../testkit/time/SeededRandom.ts";
 import { mirror, refuse } from "./policies.ts";
-import { RolloutScene } from "./RolloutScene.ts";
+import { CoresInRollout } from "./CoresInRollout.ts";
 
 const seeds = Number(process.env["ROLLOUTS"] ?? 20);
 
@@ -18,7 +18,7 @@ const policies = [none, mirror("CREATE", "UPDATE"), mirror("CREATE"), refuse("CR
 const modes = ["--restart=all", "", "--restart=outdated", "--restart"];
 
 interface World {
-  readonly scene: RolloutScene;
+  readonly scene: CoresInRollout;
   readonly line: string;
   /** The network can spare any one pod, so even a forced run must not harm it. */
   readonly mayForce: boolean;
@@ -31,7 +31,7 @@ interface World {
 }
 
 /** Gives a, b and c an inner set in what the Cores report. The simulated consensus knows only flat sets. */
-function reportOrganization(scene: RolloutScene, organization: readonly string[]): void {
+function reportOrganization(scene: CoresInRollout, organization: readonly string[]): void {
   const ask = scene.ask.bind(scene);
   const nest = (_key: string, value: unknown): unknown => {
     const { t, v } = (value ?? {}) as { t?: number; v?: string[] };
@@ -50,7 +50,7 @@ async function drawWorld(seed: number, random: SeededRandom): Promise<World> {
   const threshold = hasOrganization ? 4 : 3;
   const voters = Array.from(letters, (letter) => `${letter}-0`);
   const organization = hasOrganization ? voters.slice(0, 3) : [];
-  const scene = await RolloutScene.open(letters, { threshold, bare: random.chance(0.25) });
+  const scene = await CoresInRollout.open(letters, { threshold, bare: random.chance(0.25) });
   const { cluster } = scene;
   if (hasOrganization) reportOrganization(scene, organization);
   const watchers = random.pick([0, 0, 2]);
@@ -75,7 +75,7 @@ async function drawWorld(seed: number, random: SeededRandom): Promise<World> {
 
 /** Calls `before` ahead of each request of the command that reads or changes pods. */
 function watchRequests(
-  { cluster }: RolloutScene,
+  { cluster }: CoresInRollout,
   before: (method: string, args: readonly unknown[]) => void,
 ): void {
   for (const method of ["get", "list", "create", "patch", "evict"] as const) {

@@ -2,10 +2,10 @@ import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { annotations } from "../../../lib/contract/names.ts";
 import { isReady } from "../../../webhook/provision/survey/podHealth.ts";
-import { RolloutScene } from "./RolloutScene.ts";
+import { CoresInRollout } from "./CoresInRollout.ts";
 
-async function upgradedTo(tag: string, version = tag): Promise<RolloutScene> {
-  const scene = await RolloutScene.open("abcd", { annotations: { [annotations.readiness]: "true" } });
+async function upgradedTo(tag: string, version = tag): Promise<CoresInRollout> {
+  const scene = await CoresInRollout.open("abcd", { annotations: { [annotations.readiness]: "true" } });
   await scene.cluster.install(tag, { version });
   return scene;
 }

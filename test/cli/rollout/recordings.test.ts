@@ -3,7 +3,7 @@ import { describe, test } from "node:test";
 import { readCoreReport, reportPaths } from "../../../cli/rollout/CoreReport.ts";
 import { decideSpare, type NamedCore } from "../../../cli/rollout/decideSpare.ts";
 import recording from "./recordings/four-that-need-three.json" with { type: "json" };
-import { RolloutScene } from "./RolloutScene.ts";
+import { CoresInRollout } from "./CoresInRollout.ts";
 
 /**
  * Answers of four real Cores (27.1.0) that need three. To record them again:
@@ -74,7 +74,7 @@ describe("the recorded answers of real Cores", () => {
   });
 
   test("say the same as the fake Core's, with all up, just after a stop, and later", async () => {
-    const scene = await RolloutScene.open("abcd");
+    const scene = await CoresInRollout.open("abcd");
     const fake = async (): Promise<Answers> => {
       const ask = async (path: string): Promise<unknown> => JSON.parse((await scene.ask("a-0", path)) ?? "");
       const { info, peers, quorum, transitive } = reportPaths;

@@ -4,10 +4,10 @@ import { agentOf } from "../../../cli/cluster/podContainers.ts";
 import { labels, names } from "../../../lib/contract/names.ts";
 import { neverAborted } from "../../../testkit/api/neverAborted.ts";
 import { mirror, refuse } from "./policies.ts";
-import { onLine, RolloutScene } from "./RolloutScene.ts";
+import { onLine, CoresInRollout } from "./CoresInRollout.ts";
 
-async function upgraded(letters = "abc"): Promise<RolloutScene> {
-  const scene = await RolloutScene.open(letters);
+async function upgraded(letters = "abc"): Promise<CoresInRollout> {
+  const scene = await CoresInRollout.open(letters);
   await scene.cluster.install("2.0.0");
   return scene;
 }
@@ -29,7 +29,7 @@ describe("a policy that appears after the plan", () => {
     ["crashes", "puts the old image back", /could NOT be put back \(a policy would also change/],
   ] as const)
     test(`does not restart a Core through the patch that ${patch}`, async () => {
-      const scene = await RolloutScene.open("abc");
+      const scene = await CoresInRollout.open("abc");
       await scene.cluster.install(tag);
       const terminal = onLine(/a-0: waiting/, () => (scene.cluster.policy = mirror("UPDATE")));
       assert.match((await scene.run("--yes", undefined, terminal)).error, message);
@@ -37,7 +37,7 @@ describe("a policy that appears after the plan", () => {
     });
 
   test("stops a restart whose replacement it refuses", async () => {
-    const scene = await RolloutScene.open("abcd");
+    const scene = await CoresInRollout.open("abcd");
     const terminal = onLine(/a-0: back/, () => (scene.cluster.policy = refuse("CREATE")));
     const { error } = await scene.run("--yes --restart=all --timeout=60s", undefined, terminal);
     assert.match(error, /b-0: the server would refuse its replacement: denied by a policy/);
@@ -45,7 +45,7 @@ describe("a policy that appears after the plan", () => {
   });
 
   test("is named from the controller's Event if the pod is gone already", async () => {
-    const scene = await RolloutScene.open("abcd");
+    const scene = await CoresInRollout.open("abcd");
     const terminal = onLine(/evicted/, () => (scene.cluster.policy = refuse("CREATE")));
     const { error, output } = await scene.run("--yes --restart=all --timeout=20s", undefined, terminal);
     assert.match(output, /waiting: .*StatefulSet a reports FailedCreate: denied by a policy/);

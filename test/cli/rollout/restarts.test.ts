@@ -4,7 +4,7 @@ import { agentOf } from "../../../cli/cluster/podContainers.ts";
 import { ApiError } from "../../../lib/kube/ApiError.ts";
 import { neverAborted } from "../../../testkit/api/neverAborted.ts";
 import { namespace } from "../../../testkit/cluster/RolloutCluster.ts";
-import { onLine, RolloutScene } from "./RolloutScene.ts";
+import { onLine, CoresInRollout } from "./CoresInRollout.ts";
 
 const call = { signal: neverAborted };
 
@@ -14,13 +14,13 @@ function evictions(letters: string): readonly string[] {
 
 describe("restarts", () => {
   test("happen only with --restart", async () => {
-    const scene = await RolloutScene.open("abcd", { bare: true });
+    const scene = await CoresInRollout.open("abcd", { bare: true });
     assert.match((await scene.run("--yes")).output, /Add --restart for the 4 pods/);
     assert.deepEqual(scene.cluster.history, []);
   });
 
   test("give four validators that need three their agents, one at a time and without a gap", async () => {
-    const scene = await RolloutScene.open("abcd", { bare: true });
+    const scene = await CoresInRollout.open("abcd", { bare: true });
     const { code, output } = await scene.run("--yes --restart");
     assert.deepEqual([code, scene.cluster.history], [0, evictions("abcd")]);
     assert.equal(output.match(/back: Synced! at ledger \d+, heard by 3 of 3/g)?.length, 4);
@@ -29,7 +29,7 @@ describe("restarts", () => {
   });
 
   test("are refused for three that need three, unless forced", async () => {
-    const scene = await RolloutScene.open("abc");
+    const scene = await CoresInRollout.open("abc");
     assert.match(
       (await scene.run("--dry-run --restart=all")).output,
       /never: stellar\/b-0, stellar\/c-0 would/,
@@ -44,7 +44,7 @@ describe("restarts", () => {
   });
 
   test("do not call a pod down whose eviction the server refused after the dry run", async () => {
-    const scene = await RolloutScene.open("abcd");
+    const scene = await CoresInRollout.open("abcd");
     const evict = scene.cluster.evict.bind(scene.cluster);
     const refusal = new ApiError({ status: 403, reason: "Forbidden", message: "change freeze" });
     scene.cluster.evict = (pod, options) => (options.dryRun ? evict(pod, options) : Promise.reject(refusal));
@@ -54,12 +54,12 @@ describe("restarts", () => {
   });
 
   test("are refused for the only validator of a network", async () => {
-    const scene = await RolloutScene.open("a");
+    const scene = await CoresInRollout.open("a");
     assert.match((await scene.run("--yes --restart=all")).error, /it is the only validator of its network/);
   });
 
   test("take a pod that is down first, and no healthy one until it is back", async () => {
-    const scene = await RolloutScene.open("abcd");
+    const scene = await CoresInRollout.open("abcd");
     scene.broken.add("c-0");
     await scene.cluster.crash("c-0");
     assert.match(
@@ -70,7 +70,7 @@ describe("restarts", () => {
   });
 
   test("do not count on a validator that stopped a moment ago, and say who is missing", async () => {
-    const scene = await RolloutScene.open("abcd");
+    const scene = await CoresInRollout.open("abcd");
     await scene.clock.advance(3_600_000);
     await scene.cluster.crash("d-0");
     const { error } = await scene.run("--yes --restart=all -l app!=d --timeout=30s");
@@ -79,7 +79,7 @@ describe("restarts", () => {
   });
 
   test("count validators outside the cluster, and wait while one of them is missing", async () => {
-    const scene = await RolloutScene.open("ab");
+    const scene = await CoresInRollout.open("ab");
     for (const name of ["x", "y"]) await scene.start(name, true);
     await scene.stop("y");
     await scene.clock.advance(30_000);
@@ -92,7 +92,7 @@ describe("restarts", () => {
   });
 
   test("keep the hub of a star until the others are connected without it", async () => {
-    const scene = await RolloutScene.open("abcd", { bare: true, connected: false });
+    const scene = await CoresInRollout.open("abcd", { bare: true, connected: false });
     scene.connect("a-0");
     await scene.clock.advance(60_000);
     const { output } = await scene.run("--yes --restart");
@@ -102,7 +102,7 @@ describe("restarts", () => {
   });
 
   test("stop if a running Core can't be asked", async () => {
-    const scene = await RolloutScene.open("abcde", { threshold: 3 });
+    const scene = await CoresInRollout.open("abcde", { threshold: 3 });
     await scene.clock.advance(600_000);
     scene.core("e-0").fault = "reset";
     assert.match(
@@ -113,7 +113,7 @@ describe("restarts", () => {
   });
 
   test("respect a PodDisruptionBudget, and offer --disable-eviction", async () => {
-    const scene = await RolloutScene.open("abcd");
+    const scene = await CoresInRollout.open("abcd");
     const metadata = { namespace, name: "all" };
     await scene.cluster.add({
       apiVersion: "policy/v1",
@@ -129,7 +129,7 @@ describe("restarts", () => {
   });
 
   test("never remove a pod that nothing would replace, even if forced", async () => {
-    const scene = await RolloutScene.open("abc");
+    const scene = await CoresInRollout.open("abc");
     const set = (name: string) => ({ apiVersion: "apps/v1", kind: "StatefulSet", namespace, name });
     await scene.cluster.delete(set("a"), call);
     await scene.cluster.patch(set("b"), { type: "merge", body: { spec: { replicas: 0 } } }, call);
@@ -141,7 +141,7 @@ describe("restarts", () => {
   });
 
   test("leave a pod alone whose replacement would not be labeled as a validator", async () => {
-    const scene = await RolloutScene.open("abcd");
+    const scene = await CoresInRollout.open("abcd");
     const body = { spec: { template: { metadata: { labels: { "stellar.org/node-type": null } } } } };
     const set = { apiVersion: "apps/v1", kind: "StatefulSet", namespace, name: "a" };
     await scene.cluster.patch(set, { type: "merge", body }, call);
@@ -153,7 +153,7 @@ describe("restarts", () => {
   });
 
   test("wait for the webhook, and stop if a new pod has no agent all the same", async () => {
-    const scene = await RolloutScene.open("abcd", { bare: true });
+    const scene = await CoresInRollout.open("abcd", { bare: true });
     await scene.cluster.install("1.2.3", { available: 0 });
     assert.match(
       (await scene.run("--yes --restart --timeout=30s")).error,
@@ -173,7 +173,7 @@ describe("restarts", () => {
   });
 
   test("show a catch-up, and go on only after it", async () => {
-    const scene = await RolloutScene.open("abcdefg", { bare: true });
+    const scene = await CoresInRollout.open("abcdefg", { bare: true });
     const { output } = await scene.run("--yes --restart --timeout=90s", () => {
       if (scene.cluster.history.length > 0) scene.core("a-0").script = { state: "Catching up" };
     });
@@ -187,7 +187,7 @@ describe("restarts", () => {
   });
 
   test("of all pods go on after Ctrl-C without taking a pod twice", async () => {
-    const scene = await RolloutScene.open("abcd");
+    const scene = await CoresInRollout.open("abcd");
     const { error } = await scene.run("--yes --restart=all", ({ interruption }) => {
       if (scene.cluster.history.length === 2) interruption.abort();
     });
@@ -198,7 +198,7 @@ describe("restarts", () => {
   });
 
   test("of two runs at once take turns, even where the quorum could spare two", async () => {
-    const scene = await RolloutScene.open("abcdefg");
+    const scene = await CoresInRollout.open("abcdefg");
     const other = scene.begin("--yes --restart=all -l app=a");
     const own = await scene.run("--yes --restart=all -l app=b");
     await scene.clock.advance(60_000);
@@ -209,7 +209,7 @@ describe("restarts", () => {
 
 describe("after a cold start", () => {
   test("a network that stands still without agents starts again", async () => {
-    const scene = await RolloutScene.open("abcd", { bare: true, connected: false });
+    const scene = await CoresInRollout.open("abcd", { bare: true, connected: false });
     const { code, output } = await scene.run("--yes --restart");
     assert.match(output, /a-0: evicted: its network stands still/);
     assert.deepEqual([code, scene.cluster.history], [0, evictions("abcd")]);
@@ -217,7 +217,7 @@ describe("after a cold start", () => {
   });
 
   test("it goes on if one restart is not enough", async () => {
-    const scene = await RolloutScene.open("abcd");
+    const scene = await CoresInRollout.open("abcd");
     for (const pod of ["a-0", "b-0", "c-0"]) await scene.cluster.crash(pod);
     await scene.clock.advance(90_000);
     const { code, output } = await scene.run("--yes --restart=all");
@@ -226,7 +226,7 @@ describe("after a cold start", () => {
   });
 
   test("a network that stands still with agents is left alone", async () => {
-    const scene = await RolloutScene.open("abcd");
+    const scene = await CoresInRollout.open("abcd");
     for (const letter of "abcd") scene.network.cut(scene.core(`${letter}-0`));
     await scene.clock.advance(90_000);
     assert.match(

@@ -3,7 +3,7 @@ import { describe, test } from "node:test";
 import { agentOf } from "../../../cli/cluster/podContainers.ts";
 import { labels } from "../../../lib/contract/names.ts";
 import { isReady } from "../../../webhook/provision/survey/podHealth.ts";
-import { interruptedAt, printedCommand, RolloutScene } from "./RolloutScene.ts";
+import { interruptedAt, printedCommand, CoresInRollout } from "./CoresInRollout.ts";
 
 function core(tag: string): object {
   return { spec: { containers: [{ name: "core", image: `stellar-core:${tag}` }] } };
@@ -11,7 +11,7 @@ function core(tag: string): object {
 
 describe("a pod is back only when it is ready", () => {
   test("so one of two RPC servers always serves, also after Ctrl-C", async () => {
-    const scene = await RolloutScene.open("abcd");
+    const scene = await CoresInRollout.open("abcd");
     await scene.addWatchers("rpc", 2);
     scene.cluster.delays.ready = 60_000;
     const check = (): void => {
@@ -26,14 +26,14 @@ describe("a pod is back only when it is ready", () => {
   });
 
   test("so a budget that awaits a probe does not end the run", async () => {
-    const scene = await RolloutScene.open("abcd");
+    const scene = await CoresInRollout.open("abcd");
     await scene.cluster.addBudget(3);
     scene.cluster.delays.ready = 60_000;
     assert.equal((await scene.run("--yes --restart=all -l app!=c,app!=d")).error, "");
   });
 
   test("and a budget that awaits another workload's new pod is waited for", async () => {
-    const scene = await RolloutScene.open("abcd");
+    const scene = await CoresInRollout.open("abcd");
     scene.cluster.delays.ready = 150_000;
     await scene.addWatchers("rpc", 1);
     scene.cluster.delays.ready = 0;
@@ -47,7 +47,7 @@ describe("a pod is back only when it is ready", () => {
 describe("after Ctrl-C", () => {
   for (const token of ["--token secret", "--token=secret"])
     test(`the printed command does not repeat ${token}`, async () => {
-      const scene = await RolloutScene.open("abcd");
+      const scene = await CoresInRollout.open("abcd");
       await scene.clock.advance(600_000);
       const { error } = await scene.run(`--yes --restart=all ${token}`, undefined, interruptedAt(/evicted/));
       assert.match(error, /To go on.*--token.TOKEN/);
@@ -62,7 +62,7 @@ describe("after Ctrl-C", () => {
     ["ready", ""],
   ] as const)
     test(`the next run${flags} waits for a pod that takes long to ${phase}`, async () => {
-      const scene = await RolloutScene.open("abcd");
+      const scene = await CoresInRollout.open("abcd");
       await scene.clock.advance(600_000);
       scene.cluster.delays[phase] = 90_000;
       const first = await scene.run(
@@ -82,7 +82,7 @@ describe("after Ctrl-C", () => {
     });
 
   test("--force waits for a starting Core even though the network has stopped", async () => {
-    const scene = await RolloutScene.open("abc");
+    const scene = await CoresInRollout.open("abc");
     scene.cluster.delays.listen = 90_000;
     const first = await scene.run("--yes --restart=all --force", undefined, interruptedAt(/evicted/));
     await scene.clock.advance(40_000);
@@ -90,7 +90,7 @@ describe("after Ctrl-C", () => {
   });
 
   test("a run with nothing to do names the pod that is still down", async () => {
-    const scene = await RolloutScene.open("abcd");
+    const scene = await CoresInRollout.open("abcd");
     await scene.cluster.crash("d-0");
     assert.equal((await scene.run("")).output, "Nothing to do for 4 pods.\nStill down: stellar/d-0\n");
   });
@@ -103,7 +103,7 @@ describe("a template that broke one pod breaks no other, however long ago that w
     ["a", 7, "--restart=all"],
   ] as const)
     test(`with ${sets.length} StatefulSets and ${line}`, async () => {
-      const scene = await RolloutScene.open(sets, { replicas });
+      const scene = await CoresInRollout.open(sets, { replicas });
       for (const name of sets) await scene.cluster.changeTemplate(name, core("crashes"));
       const first = await scene.run(`--yes ${line} --timeout=60s`);
       await scene.clock.advance(700_000);
@@ -113,7 +113,7 @@ describe("a template that broke one pod breaks no other, however long ago that w
     });
 
   test("nor does an agent that crashes", async () => {
-    const scene = await RolloutScene.open("abcd", { bare: true });
+    const scene = await CoresInRollout.open("abcd", { bare: true });
     await scene.cluster.install("crashes");
     await scene.run("--yes --restart --timeout=30s");
     await scene.clock.advance(700_000);
@@ -125,7 +125,7 @@ describe("a template that broke one pod breaks no other, however long ago that w
   });
 
   test("and a corrected template repairs that pod first", async () => {
-    const scene = await RolloutScene.open("a", { replicas: 4 });
+    const scene = await CoresInRollout.open("a", { replicas: 4 });
     await scene.cluster.changeTemplate("a", core("crashes"));
     await scene.run("--yes --restart=outdated --timeout=30s");
     await scene.cluster.changeTemplate("a", core("28"));
@@ -142,7 +142,7 @@ describe("a template that broke one pod breaks no other, however long ago that w
 
 describe("--restart=outdated", () => {
   test("takes only pods whose template has changed, and goes on without another option", async () => {
-    const scene = await RolloutScene.open("abcd");
+    const scene = await CoresInRollout.open("abcd");
     for (const name of "bcd") await scene.cluster.changeTemplate(name, core("28"));
     assert.match((await scene.run("--restart")).output, /^Nothing to do/);
     const first = await scene.run("--yes --restart=outdated", undefined, interruptedAt(/c-0: evicted/));
@@ -158,7 +158,7 @@ describe("--restart=outdated", () => {
 
 describe("the first adoption", () => {
   test("restarts the pods of a template that has just got its label, one at a time", async () => {
-    const scene = await RolloutScene.open("v", { replicas: 4, labels: {} });
+    const scene = await CoresInRollout.open("v", { replicas: 4, labels: {} });
     assert.match((await scene.run("--yes --restart")).output, /^No validator pods found/);
     await scene.cluster.changeTemplate("v", { metadata: { labels: { [labels.nodeType]: "Validator" } } });
     const { output } = await scene.run("--yes --restart");
@@ -170,7 +170,7 @@ describe("the first adoption", () => {
 
 describe("--skip", () => {
   test("leaves out a pod that can't be asked, and restarts the others", async () => {
-    const scene = await RolloutScene.open("abcd");
+    const scene = await CoresInRollout.open("abcd");
     scene.core("d-0").fault = "reset";
     const { output } = await scene.run("--yes --restart=all --skip d-0");
     assert.match(output, /d-0 +skip +--skip[^]*3 restarted/);
@@ -178,7 +178,7 @@ describe("--skip", () => {
   });
 
   test("keeps the quorum check", async () => {
-    const scene = await RolloutScene.open("abcd");
+    const scene = await CoresInRollout.open("abcd");
     await scene.cluster.crash("d-0");
     const { error } = await scene.run("--yes --restart=all --skip stellar/d-0 --timeout=30s");
     assert.match(error, /would have no quorum without it; missing: d-0/);
@@ -186,7 +186,7 @@ describe("--skip", () => {
   });
 
   test("is offered for a Core that can't be asked, and --force is not", async () => {
-    const scene = await RolloutScene.open("abcd");
+    const scene = await CoresInRollout.open("abcd");
     await scene.clock.advance(600_000);
     scene.core("d-0").fault = "reset";
     const { error } = await scene.run("--yes --restart=all");

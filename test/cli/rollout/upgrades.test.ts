@@ -4,15 +4,15 @@ import { agentOf } from "../../../cli/cluster/podContainers.ts";
 import type { RolloutReport } from "../../../cli/rollout/RolloutReport.ts";
 import { annotations } from "../../../lib/contract/names.ts";
 import { RecordedTerminal } from "../../../testkit/programs/RecordedTerminal.ts";
-import { interruptedAt, RolloutScene } from "./RolloutScene.ts";
+import { interruptedAt, CoresInRollout } from "./CoresInRollout.ts";
 
-async function upgradedTo(tag: string, options = {}): Promise<RolloutScene> {
-  const scene = await RolloutScene.open("abc");
+async function upgradedTo(tag: string, options = {}): Promise<CoresInRollout> {
+  const scene = await CoresInRollout.open("abc");
   await scene.cluster.install(tag, options);
   return scene;
 }
 
-function versionOf({ cluster }: RolloutScene, pod: string): string | undefined {
+function versionOf({ cluster }: CoresInRollout, pod: string): string | undefined {
   return cluster.pod(pod).metadata.annotations?.[annotations.injectedVersion];
 }
 
@@ -81,7 +81,7 @@ describe("an upgrade in place", () => {
   });
 
   test("leaves a pod the image of its annotation", async () => {
-    const scene = await RolloutScene.open("");
+    const scene = await CoresInRollout.open("");
     await scene.cluster.addValidator("a", { annotations: { [annotations.agentImage]: "own/agent:7" } });
     await scene.cluster.install("2.0.0");
     await scene.run("--yes");
@@ -138,6 +138,6 @@ describe("the command", () => {
     ["-n stelar", /"stelar" not found/],
   ] as const)
     test(`refuses ${line}`, async () => {
-      assert.match((await (await RolloutScene.open("")).run(line)).error, message);
+      assert.match((await (await CoresInRollout.open("")).run(line)).error, message);
     });
 });

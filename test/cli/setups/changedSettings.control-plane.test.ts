@@ -10,7 +10,7 @@ import { systemClock } from "../../../lib/runtime/Clock.ts";
 import { useControlPlane } from "../../../testkit/api/control-plane/useControlPlane.ts";
 import { eventually, longPatience } from "../../../testkit/time/eventually.ts";
 import { patientCall } from "../../../testkit/api/neverAborted.ts";
-import { RunningSetup } from "./RunningSetup.ts";
+import { RunningManifests } from "./RunningManifests.ts";
 import { readManifests, setupOf } from "./Setup.ts";
 
 const control = await useControlPlane(import.meta.url, { alone: "fresh" });
@@ -45,7 +45,7 @@ it(
     const found = await observeInstallations(api as unknown as ClusterApi, call.signal);
     const [installation] = found.state === "seen" ? found.value : [];
     const account = { namespace: "plain", name: "default" };
-    const running = new RunningSetup({
+    const running = new RunningManifests({
       clock: systemClock,
       api,
       webhookApi: await connectAs({ namespace, name: release }),

@@ -12,7 +12,7 @@ import { useControlPlane } from "../../../testkit/api/control-plane/useControlPl
 import { eventually, patience } from "../../../testkit/time/eventually.ts";
 import { patientCall } from "../../../testkit/api/neverAborted.ts";
 import { describeFindings } from "./runInMemory.ts";
-import { RunningSetup } from "./RunningSetup.ts";
+import { RunningManifests } from "./RunningManifests.ts";
 import { setupOf } from "./Setup.ts";
 
 const control = await useControlPlane(import.meta.url, { alone: "fresh" });
@@ -154,7 +154,7 @@ describe("a right of the chart that is taken away", { skip: control.skip }, asyn
   /** Resolves with "connected", or with the findings once they match `cause`. */
   async function run(cause: RegExp | undefined, isAgentsRight = false): Promise<string> {
     const objects = twoValidators((round += 1));
-    const running = new RunningSetup(site);
+    const running = new RunningManifests(site);
     let said = "";
     try {
       await running.apply(setupOf(objects));

@@ -5,11 +5,11 @@ import { MemoryApi } from "../../../testkit/api/memory/MemoryApi.ts";
 import { openNamespace } from "../../../testkit/api/memory/openNamespace.ts";
 import { VirtualClock } from "../../../testkit/time/VirtualClock.ts";
 import { installation } from "../../../testkit/fixtures/installation.ts";
-import { RunningSetup } from "./RunningSetup.ts";
+import { RunningManifests } from "./RunningManifests.ts";
 import type { Setup } from "./Setup.ts";
 
 export interface Outcome {
-  /** See RunningSetup.connections. */
+  /** See RunningManifests.connections. */
   readonly connections: readonly string[];
   readonly status: Status;
   /** The findings that make `check` exit with 1, one a line. */
@@ -24,7 +24,7 @@ export function describeFindings({ findings }: Pick<Status, "findings">): string
 }
 
 export interface InMemory {
-  readonly running: RunningSetup;
+  readonly running: RunningManifests;
   readonly clock: VirtualClock;
   readonly api: MemoryApi;
 }
@@ -53,7 +53,7 @@ export async function runInMemory(
     const reference = { apiVersion: "apps/v1", kind: "Deployment", namespace: names.namespace, name: "spd" };
     await api.setStatus(reference, deployment.value.status, call);
   }
-  const running = new RunningSetup({
+  const running = new RunningManifests({
     clock,
     api,
     webhookApi: api,

@@ -11,7 +11,7 @@ import type { AgentStatus } from "../../../lib/contract/status/AgentStatus.ts";
 import type { Quorum } from "../../../lib/contract/status/Quorum.ts";
 import { ApiError } from "../../../lib/kube/ApiError.ts";
 import type { ClusterPod } from "../../../lib/kube/KubeObject.ts";
-import { World } from "../../soak/simulation/World.ts";
+import { Simulation } from "../../soak/simulation/Simulation.ts";
 import {
   agentAnswer,
   besideAnotherRelease,
@@ -152,7 +152,7 @@ describe("agents are asked", () => {
 });
 
 test("answers that do not match the schema of /status are shown, with one note that names the field", async () => {
-  const world = new World(1);
+  const world = new Simulation(1);
   await world.open();
   await world.time.runUntil(5_000);
   const real = JSON.parse(JSON.stringify(world.agents()[0]?.status())) as AgentStatus;

@@ -6,8 +6,8 @@ import {
   type StartedControlPlane,
 } from "../../../testkit/api/control-plane/startControlPlane.ts";
 import { RealPlane } from "../../../testkit/cluster/planes.ts";
-import { Stage } from "../../../testkit/cluster/Stage.ts";
-import { FakeCores, type StagedFakeCore } from "../../../testkit/core/StageCore.ts";
+import { LocalCluster } from "../../../testkit/cluster/LocalCluster.ts";
+import { FakeCores, type LocalFakeCore } from "../../../testkit/core/LocalCore.ts";
 import { eventually, longPatience } from "../../../testkit/time/eventually.ts";
 import { AgentRights } from "./AgentRights.ts";
 import { auditPolicy } from "./auditLog.ts";
@@ -15,7 +15,7 @@ import type { SuspensionAsk } from "./findPresences.ts";
 import { PatientApi } from "../../../testkit/api/PatientApi.ts";
 
 /** A stage for faults, with its own API server and etcd and two replicas of the webhook. */
-export class ChaosCluster extends Stage<StagedFakeCore> {
+export class ChaosCluster extends LocalCluster<LocalFakeCore> {
   readonly validators = ["alpha", "beta", "gamma", "delta"];
   readonly control: StartedControlPlane;
   readonly asks: SuspensionAsk[] = [];

@@ -6,7 +6,7 @@ import type { SimulatedAgent } from "./SimulatedAgent.ts";
 import type { SimulatedProcess } from "./SimulatedProcess.ts";
 import type { Validator, ValidatorPod } from "./Validator.ts";
 import { fairWeather } from "../../../testkit/api/Weather.ts";
-import type { World } from "./World.ts";
+import type { Simulation } from "./Simulation.ts";
 
 /** Milliseconds within which an undisturbed agent drops a dead connection once its validator answers elsewhere. */
 const dropsWithin = 20_000;
@@ -55,13 +55,13 @@ interface Origin {
 
 /** Invariants for the connections that agents drop, and for those that they must drop. */
 export class DropRules {
-  readonly #world: World;
+  readonly #world: Simulation;
   readonly #origins = new Map<CoreModel, Origin>();
   readonly #attempts = new WeakMap<SimulatedAgent, Attempt[]>();
   /** By agent and vanished Core: since when nothing has kept the agent from dropping the dead connection. */
   readonly #dueSince = new WeakMap<SimulatedAgent, ReadonlyMap<CoreModel, number>>();
 
-  constructor(world: World) {
+  constructor(world: Simulation) {
     this.#world = world;
   }
 

@@ -3,7 +3,7 @@ import type { FakeConnection } from "../../../testkit/core/fake/CoreNetwork.ts";
 import { outboundOf } from "./CoreLook.ts";
 import type { SimulatedAgent } from "./SimulatedAgent.ts";
 import type { ValidatorPod } from "./Validator.ts";
-import type { World } from "./World.ts";
+import type { Simulation } from "./Simulation.ts";
 
 /** Milliseconds after a drop within which an undisturbed agent offers the peer again, and undoes a drop that did harm. */
 const followsUpWithin = 20_000;
@@ -34,10 +34,10 @@ function isConnected(core: CoreModel, peer: CoreModel): boolean {
 
 /** Invariants for the outside peers that agents drop to make room: which, and what must follow. */
 export class DroppedPeerRules {
-  readonly #world: World;
+  readonly #world: Simulation;
   readonly #dropped = new WeakMap<SimulatedAgent, DroppedPeer[]>();
 
-  constructor(world: World) {
+  constructor(world: Simulation) {
     this.#world = world;
   }
 

@@ -2,18 +2,18 @@ import type { CoreModel } from "../../../testkit/core/fake/CoreModel.ts";
 import { effectiveLimit, outboundOf } from "./CoreLook.ts";
 import type { SimulatedAgent } from "./SimulatedAgent.ts";
 import type { ValidatorPod } from "./Validator.ts";
-import type { World } from "./World.ts";
+import type { Simulation } from "./Simulation.ts";
 
 /** Milliseconds for which a Core may lack the quorum that it would have alone: an agent at rest looks every 30 s. */
 const longestBehind = 45_000;
 
 /** The promise that a validator which reaches its quorum without agents also does with them. */
 export class QuorumRules {
-  readonly #world: World;
+  readonly #world: Simulation;
   /** Since when a Core has lacked the quorum that its twin has. */
   readonly #behindSince = new WeakMap<SimulatedAgent, number>();
 
-  constructor(world: World) {
+  constructor(world: Simulation) {
     this.#world = world;
   }
 

@@ -3,15 +3,15 @@ import type { FakeConnection } from "../../../testkit/core/fake/CoreNetwork.ts";
 import { effectiveLimit, outboundOf } from "./CoreLook.ts";
 import type { SimulatedAgent } from "./SimulatedAgent.ts";
 import type { ValidatorPod } from "./Validator.ts";
-import type { World } from "./World.ts";
+import type { Simulation } from "./Simulation.ts";
 
 /** Invariants for the room that Core needs to dial its own way to its quorum. */
 export class RoomRules {
-  readonly #world: World;
+  readonly #world: Simulation;
   /** By Core: when its agents asked for each listed address. */
   readonly #asked = new WeakMap<CoreModel, Map<string, number[]>>();
 
-  constructor(world: World) {
+  constructor(world: Simulation) {
     this.#world = world;
   }
 

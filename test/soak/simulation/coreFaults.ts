@@ -1,7 +1,7 @@
 import type { CoreFault, CoreModel } from "../../../testkit/core/fake/CoreModel.ts";
 import { promptCore } from "./FaultyCore.ts";
 import type { ValidatorPod } from "./Validator.ts";
-import { type Fault, faultOfPod, type World } from "./World.ts";
+import { type Fault, faultOfPod, type Simulation } from "./Simulation.ts";
 
 const answers: readonly CoreFault[] = [
   "html",
@@ -16,11 +16,11 @@ const answers: readonly CoreFault[] = [
   "hang",
 ];
 
-function isThere(world: World, pod: ValidatorPod): boolean {
+function isThere(world: Simulation, pod: ValidatorPod): boolean {
   return world.cluster.running().some((running) => running.pod === pod);
 }
 
-function startAgain(world: World, pod: ValidatorPod): void {
+function startAgain(world: Simulation, pod: ValidatorPod): void {
   if (isThere(world, pod) && !pod.core.running) pod.core.start();
 }
 
@@ -68,7 +68,7 @@ export const coreFaults = {
   })),
 
   /** All restart within seconds with empty peer tables. A Core with a peer may still lack the quorum. */
-  amnesia: (world: World): Fault | undefined => {
+  amnesia: (world: Simulation): Fault | undefined => {
     const pods = world.cluster.running().map(({ pod }) => pod);
     if (pods.length === 0) return undefined;
     return {

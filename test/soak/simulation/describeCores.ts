@@ -2,7 +2,7 @@ import type { CoreModel } from "../../../testkit/core/fake/CoreModel.ts";
 import type { FakeConnection } from "../../../testkit/core/fake/CoreNetwork.ts";
 import { isInQuorumSet } from "./isInQuorumSet.ts";
 import type { ValidatorPod } from "./Validator.ts";
-import type { World } from "./World.ts";
+import type { Simulation } from "./Simulation.ts";
 
 function describeConnection(core: CoreModel, { address, dead, other }: FakeConnection): string {
   const notes = [dead && "dead", isInQuorumSet(core, other) && "in the quorum set"].filter(Boolean);
@@ -36,7 +36,7 @@ function describeCore({ agent, core, dropPeers, maxDialedPeers }: ValidatorPod):
 }
 
 /** Ends the trace of a failed world with each Core's settings and connections, and what its agent says of them. */
-export function describeCores({ cluster, trace }: World): void {
+export function describeCores({ cluster, trace }: Simulation): void {
   for (const { validator, pod } of cluster.running())
     for (const line of describeCore(pod)) trace.add(validator.name, line);
 }

@@ -2,9 +2,9 @@ import { coreFaults } from "./coreFaults.ts";
 import { processFaults } from "./processFaults.ts";
 import { storedFaults } from "./storedFaults.ts";
 import { validatorChanges } from "./validatorChanges.ts";
-import type { Fault, World } from "./World.ts";
+import type { Fault, Simulation } from "./Simulation.ts";
 
-type Draw = (world: World) => Fault | undefined;
+type Draw = (world: Simulation) => Fault | undefined;
 
 /** The weight of each kind of fault. */
 const kinds: readonly (readonly [number, Draw])[] = [
@@ -53,7 +53,7 @@ const total = kinds.reduce((sum, [parts]) => sum + parts, 0);
 const isOutside = 0.1;
 
 /** The next fault; undefined when there is nothing that it could affect. */
-export function drawFault(world: World): Fault | undefined {
+export function drawFault(world: Simulation): Fault | undefined {
   const { outside } = world.peering;
   if (outside && world.random.chance(isOutside)) return outside.drawRestart();
   let left = world.random.next() * total;

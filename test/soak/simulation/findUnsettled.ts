@@ -12,10 +12,10 @@ import type { CoreModel } from "../../../testkit/core/fake/CoreModel.ts";
 import { peersObjects } from "../../../testkit/api/peersObjects.ts";
 import { ableToDial, isPromised, leavesRoom } from "./promisedConnections.ts";
 import type { ValidatorPod } from "./Validator.ts";
-import type { World } from "./World.ts";
+import type { Simulation } from "./Simulation.ts";
 
 /** Returns a sentence for each problem that remains after the faults end. */
-export async function findUnsettled(world: World): Promise<readonly string[]> {
+export async function findUnsettled(world: Simulation): Promise<readonly string[]> {
   const list = await world.read<ConfigMap>(peersObjects.configMap.namespace);
   return [
     ...(await unsettledLeaders(world)),
@@ -31,7 +31,7 @@ export async function findUnsettled(world: World): Promise<readonly string[]> {
   ];
 }
 
-async function unsettledLeaders(world: World): Promise<readonly string[]> {
+async function unsettledLeaders(world: Simulation): Promise<readonly string[]> {
   const found: string[] = [];
   const statuses = world.agents().map((agent) => agent.status());
   const leaders = statuses.filter(({ leadership }) => leadership.role === "leading");
@@ -51,7 +51,7 @@ async function unsettledLeaders(world: World): Promise<readonly string[]> {
   return [...found, ...failed.map((what) => `the provisioner can't write ${what}`)];
 }
 
-function unsettledList(world: World, list: ConfigMap | undefined): readonly string[] {
+function unsettledList(world: Simulation, list: ConfigMap | undefined): readonly string[] {
   // With no validator left, no agent can update the list.
   if (world.agents().length === 0) return [];
   const parsed = parsePeerDocument(list?.data ?? {});
@@ -71,7 +71,7 @@ function unsettledList(world: World, list: ConfigMap | undefined): readonly stri
 
 /** The list must name the public networks and the leader's own. */
 export function misnamedEntries(
-  world: World,
+  world: Simulation,
   peers: readonly Peer[],
 ): readonly { readonly peer: Peer; readonly core: CoreModel }[] {
   const leader = world.cluster.running().find(({ pod }) => pod.agent?.status().leadership.role === "leading");
@@ -85,7 +85,7 @@ export function misnamedEntries(
 }
 
 /** The list was edited, and no agent is left to restore it: copies stay as they were. */
-function isAbandoned(world: World, { data = {}, metadata }: ConfigMap): boolean {
+function isAbandoned(world: Simulation, { data = {}, metadata }: ConfigMap): boolean {
   if (world.agents().length > 0) return false;
   const hash = hashPeers(data[configMapKeys.peersJson] ?? "");
   return (
@@ -94,7 +94,7 @@ function isAbandoned(world: World, { data = {}, metadata }: ConfigMap): boolean 
   );
 }
 
-async function unsettledCopies(world: World, list: ConfigMap | undefined): Promise<readonly string[]> {
+async function unsettledCopies(world: Simulation, list: ConfigMap | undefined): Promise<readonly string[]> {
   if (list && isAbandoned(world, list)) return [];
   const found: string[] = [];
   for (const namespace of world.cluster.namespaces) {
@@ -110,7 +110,7 @@ async function unsettledCopies(world: World, list: ConfigMap | undefined): Promi
 }
 
 /** True if it has a peer and enough members of its quorum set run. */
-function canBeHealthy(world: World, core: CoreModel): boolean {
+function canBeHealthy(world: Simulation, core: CoreModel): boolean {
   const { passphrase } = core.options;
   // Beside public peers, not all validators can be connected.
   if (world.peering.isCrowded(core))
@@ -122,7 +122,7 @@ function canBeHealthy(world: World, core: CoreModel): boolean {
 }
 
 /** True if an agent's verdict is not yet the one that Core's present connections lead to. */
-export function hasOutdatedVerdict(world: World, { agent, core }: ValidatorPod): boolean {
+export function hasOutdatedVerdict(world: Simulation, { agent, core }: ValidatorPod): boolean {
   return agent?.status().apply.core.verdict !== (canBeHealthy(world, core) ? "healthy" : "able");
 }
 
@@ -149,7 +149,7 @@ function lacking({ apply }: AgentStatus): AgentStatus["apply"]["peers"] {
 
 /** The planned peers that the agent reports as not connected, although they could be. */
 export function openPeers(
-  world: World,
+  world: Simulation,
   pod: ValidatorPod,
   status: AgentStatus,
 ): AgentStatus["apply"]["peers"] {
@@ -159,7 +159,7 @@ export function openPeers(
   });
 }
 
-function unsettledAgent(world: World, pod: ValidatorPod, status: AgentStatus): readonly string[] {
+function unsettledAgent(world: Simulation, pod: ValidatorPod, status: AgentStatus): readonly string[] {
   const { apply, discovery, file, peers, publish } = status;
   const verdict = canBeHealthy(world, pod.core) ? "healthy" : "able";
   const { hash } = discovery;
@@ -187,7 +187,7 @@ function unsettledAgent(world: World, pod: ValidatorPod, status: AgentStatus): r
   return facts.filter(([well]) => !well).map(([, what]) => what);
 }
 
-type Running = ReturnType<World["cluster"]["running"]>[number];
+type Running = ReturnType<Simulation["cluster"]["running"]>[number];
 
 /** Two validators of one network whose Cores should be connected and are not. */
 interface MissingConnection {
@@ -196,7 +196,7 @@ interface MissingConnection {
 }
 
 /** Agents that plan all validators form a full mesh. Those that plan fewer, or leave Core room, connect them indirectly. */
-export function missingConnections(world: World): readonly MissingConnection[] {
+export function missingConnections(world: Simulation): readonly MissingConnection[] {
   const running = world.cluster.running();
   return running.flatMap((from) => {
     const { pod } = from;

@@ -2,23 +2,23 @@ import type { SimulatedProcess } from "./SimulatedProcess.ts";
 import { storedFaults } from "./storedFaults.ts";
 import { validatorChanges } from "./validatorChanges.ts";
 import { drawFoulWeather, fairWeather, type Weather } from "../../../testkit/api/Weather.ts";
-import { type Fault, faultOfPod, type World } from "./World.ts";
+import { type Fault, faultOfPod, type Simulation } from "./Simulation.ts";
 
 const hour = 3_600_000;
 
 /** Draws a fault for a running process; undefined if no process is running. */
-function faultOfProcess(draw: (world: World, process: SimulatedProcess) => Fault) {
-  return (world: World): Fault | undefined => {
+function faultOfProcess(draw: (world: Simulation, process: SimulatedProcess) => Fault) {
+  return (world: Simulation): Fault | undefined => {
     const processes = world.processes();
     return processes.length > 0 ? draw(world, world.random.pick(processes)) : undefined;
   };
 }
 
-function restartLater(world: World, process: SimulatedProcess): void {
+function restartLater(world: Simulation, process: SimulatedProcess): void {
   world.time.after(world.random.integer(500, 20_000), () => restart(world, process));
 }
 
-function restart(world: World, process: SimulatedProcess): void {
+function restart(world: Simulation, process: SimulatedProcess): void {
   if (process.alive) process.kill();
   const index = world.webhooks.findIndex((webhook) => webhook.process === process);
   if (index >= 0) world.startWebhook(index);
@@ -37,7 +37,7 @@ export const processFaults = {
     };
   }),
 
-  outage: (world: World): Fault => {
+  outage: (world: Simulation): Fault => {
     const lines = world.processes().map(({ line }) => line);
     const weather = drawFoulWeather(world.random);
     return {
@@ -51,13 +51,13 @@ export const processFaults = {
    * All agents lose read access to one resource for longer than a view is valid. Everything else works. A pod moves
    * at the start. At the end the list is edited, which may prompt the leader to publish its stale view.
    */
-  resourceOutage: (world: World): Fault => {
+  resourceOutage: (world: Simulation): Fault => {
     const { random, time } = world;
     const lines = world.agents().map(({ process }) => process.line);
     const only = random.pick(["StellarNode", "EndpointSlice"]);
     const weather: Weather = { ...fairWeather, partition: random.pick(["refused", "hung"]), only };
     let isFailing = true;
-    const meanwhile = (milliseconds: number, draw: (world: World) => Fault | undefined): void =>
+    const meanwhile = (milliseconds: number, draw: (world: Simulation) => Fault | undefined): void =>
       void time.after(milliseconds, () => {
         if (isFailing && !world.calm) void world.befall(draw(world));
       });
@@ -77,7 +77,7 @@ export const processFaults = {
     };
   },
 
-  expiry: (world: World): Fault => ({
+  expiry: (world: Simulation): Fault => ({
     what: "the API server forgets its history",
     begin: () => world.cluster.api.expire(),
   }),
@@ -97,7 +97,7 @@ export const processFaults = {
   })),
 
   /** Kills all agents at once, as a bad agent update would. */
-  fleet: (world: World): Fault => ({
+  fleet: (world: Simulation): Fault => ({
     what: "all agents are killed",
     begin: () => {
       for (const { process } of world.agents()) {
@@ -108,7 +108,7 @@ export const processFaults = {
   }),
 
   /** Reboots a node: the agent and Core stop together and restart independently. */
-  reboot: (world: World): Fault | undefined => {
+  reboot: (world: Simulation): Fault | undefined => {
     const running = world.cluster.running();
     if (running.length === 0) return undefined;
     const { pod, validator } = world.random.pick(running);

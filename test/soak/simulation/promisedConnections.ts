@@ -3,7 +3,7 @@ import type { FakeConnection } from "../../../testkit/core/fake/CoreNetwork.ts";
 import { reservedSlots } from "./DropRules.ts";
 import { isInQuorumSet } from "./isInQuorumSet.ts";
 import type { ValidatorPod } from "./Validator.ts";
-import type { World } from "./World.ts";
+import type { Simulation } from "./Simulation.ts";
 
 function taken(core: CoreModel, direction: FakeConnection["direction"]): readonly FakeConnection[] {
   return core.options.network.connectionsOf(core).filter((each) => each.direction === direction);
@@ -21,7 +21,7 @@ function accepts(core: CoreModel, other: CoreModel, direction: FakeConnection["d
  * True for a validator of another namespace that joined the quorum set after the agent read it. A simulated quorum set
  * follows the fleet. A real one changes only with a restart of Core, so the agent reads it once for each start.
  */
-function joinedLater({ cluster }: World, { agent, core }: ValidatorPod, other: CoreModel): boolean {
+function joinedLater({ cluster }: Simulation, { agent, core }: ValidatorPod, other: CoreModel): boolean {
   const namespaceOf = (each: CoreModel): string | undefined =>
     cluster.validators.find(({ pod }) => pod?.core === each)?.namespace;
   const read = agent?.quorumSet;
@@ -33,7 +33,7 @@ function joinedLater({ cluster }: World, { agent, core }: ValidatorPod, other: C
 }
 
 /** Other namespaces get one slot by a drop, and a Core without its quorum keeps its slots for members. */
-function mustWait({ cluster, dropRules }: World, { agent, core }: ValidatorPod, other: CoreModel): boolean {
+function mustWait({ cluster, dropRules }: Simulation, { agent, core }: ValidatorPod, other: CoreModel): boolean {
   if (!cluster.network.hearsQuorum(core) && !isInQuorumSet(core, other)) return true;
   if (!dropRules.isForeign(core, other)) return false;
   return (
@@ -51,7 +51,7 @@ function mayBeSpared(core: CoreModel, { other }: FakeConnection): boolean {
 }
 
 /** True if the pod's agent may drop a public peer for `other`, and that would help. */
-function mayMakeRoom(world: World, pod: ValidatorPod, other: CoreModel): boolean {
+function mayMakeRoom(world: Simulation, pod: ValidatorPod, other: CoreModel): boolean {
   const { dropRules, peering } = world;
   const { agent, core, dropPeers } = pod;
   if (dropPeers !== "auto" || core.options.preferredOnly === true) return false;
@@ -79,7 +79,7 @@ function mayMakeRoom(world: World, pod: ValidatorPod, other: CoreModel): boolean
  * True if the pod's agent may have to leave its other slots to Core: it has two outbound validators, and the quorum set
  * that it read has a member that the list does not show, or too few members for its threshold.
  */
-export function leavesRoom({ cluster, dropRules, peering }: World, { agent, core }: ValidatorPod): boolean {
+export function leavesRoom({ cluster, dropRules, peering }: Simulation, { agent, core }: ValidatorPod): boolean {
   const isListed = (each: CoreModel): boolean => dropRules.isValidator(each) || peering.isStatic(each);
   const running = [...cluster.running().map(({ pod }) => pod.core), ...peering.publicPeers.cores];
   const listed = new Set(
@@ -92,7 +92,7 @@ export function leavesRoom({ cluster, dropRules, peering }: World, { agent, core
   return !isAllListed && taken(core, "outbound").filter(({ other }) => isListed(other)).length >= 2;
 }
 
-function mayDial(world: World, pod: ValidatorPod, other: CoreModel): boolean {
+function mayDial(world: Simulation, pod: ValidatorPod, other: CoreModel): boolean {
   const isListed = world.dropRules.isValidator(other) || world.peering.isStatic(other);
   if (!world.peering.isCrowded(pod.core)) return isListed;
   return (
@@ -103,7 +103,7 @@ function mayDial(world: World, pod: ValidatorPod, other: CoreModel): boolean {
 }
 
 /** The pods, of this one and the other Core's, whose agents can connect the two. */
-export function ableToDial(world: World, pod: ValidatorPod, other: CoreModel): readonly ValidatorPod[] {
+export function ableToDial(world: Simulation, pod: ValidatorPod, other: CoreModel): readonly ValidatorPod[] {
   const opposite = world.cluster.running().find((each) => each.pod.core === other)?.pod;
   return [
     ...(mayDial(world, pod, other) ? [pod] : []),
@@ -115,7 +115,7 @@ export function ableToDial(world: World, pod: ValidatorPod, other: CoreModel): r
  * True if the pod's Core must get a connection with `other` that either agent plans. Beside public peers, that takes a side
  * that has a free outbound slot, prefers the other, or may make room. Without public peers it always must.
  */
-export function isPromised(world: World, pod: ValidatorPod, other: CoreModel): boolean {
+export function isPromised(world: Simulation, pod: ValidatorPod, other: CoreModel): boolean {
   // The other side may have used up its budget, and then plans no connection with this one.
   return ableToDial(world, pod, other).some((each) => each === pod || !leavesRoom(world, each));
 }

@@ -21,7 +21,7 @@ import { protection } from "./storedFaults.ts";
 import { fairWeather } from "../../../testkit/api/Weather.ts";
 import { tryRestarts } from "./tryRestarts.ts";
 import type { ValidatorPod } from "./Validator.ts";
-import { World } from "./World.ts";
+import { Simulation } from "./Simulation.ts";
 
 const period = 1_000;
 
@@ -33,9 +33,9 @@ const catchingUp = 100_000;
 
 /** Periodically checks every agent against the invariants that must hold at all times. */
 class Watcher {
-  readonly #world: World;
+  readonly #world: Simulation;
 
-  constructor(world: World) {
+  constructor(world: Simulation) {
     this.#world = world;
   }
 
@@ -115,7 +115,7 @@ const pauses = [200, 8_000] as const;
 
 /** Simulates one fleet: a calm period, then faults, then recovery. The seed determines everything. */
 export async function simulate(seed: number): Promise<Outcome> {
-  const world = new World(seed);
+  const world = new Simulation(seed);
   const { random, rules, time, trace } = world;
   await world.open();
   new Watcher(world).start();
@@ -141,7 +141,7 @@ export async function simulate(seed: number): Promise<Outcome> {
  * was down is redialed after a delay no longer than its downtime. A candidate that first sees an edited Lease waits for
  * the full protection period.
  */
-async function recover(world: World, until: number): Promise<void> {
+async function recover(world: Simulation, until: number): Promise<void> {
   const { cluster, rules, time } = world;
   const dialedAgain = 2 * until - recovery - beginning;
   let namedBy: number | undefined;
@@ -180,7 +180,7 @@ async function recover(world: World, until: number): Promise<void> {
  * Beside public peers, Cores free slots and connect by themselves at any time. A slot that is free for seconds promises
  * no connection, and an agent sees a new one at its next check. The fleet is not judged in between.
  */
-async function awaitNextChecks(world: World): Promise<void> {
+async function awaitNextChecks(world: Simulation): Promise<void> {
   const { cluster, peering, time } = world;
   const isChanging = ({ core }: ValidatorPod): boolean => {
     const connections = cluster.network.connectionsOf(core);
@@ -196,12 +196,12 @@ async function awaitNextChecks(world: World): Promise<void> {
 }
 
 /** Core may end a connection at any time, as for a preferred peer. Its agent sees that at its next check. */
-function missingPairs(world: World): readonly string[] {
+function missingPairs(world: Simulation): readonly string[] {
   return missingConnections(world).map(({ from, to }) => `${from.validator.name} ${to.validator.name}`);
 }
 
 /** The milliseconds that agents may need to find out the networks of unlabeled validators; 0 if they have. */
-async function timeToName(world: World): Promise<number> {
+async function timeToName(world: Simulation): Promise<number> {
   const list = readList((await world.read<ConfigMap>(peersObjects.configMap.namespace))?.data ?? {});
   const misnamed = list.ok ? misnamedEntries(world, list.document.peers) : [];
   const hasChanged = ({ passphrases }: CoreModel): boolean => passphrases.length > 1;
@@ -213,27 +213,27 @@ async function timeToName(world: World): Promise<number> {
 }
 
 /** True while the Lease has an edited duration. The next holder restores the default. */
-async function isProtected({ call, cluster }: World): Promise<boolean> {
+async function isProtected({ call, cluster }: Simulation): Promise<boolean> {
   const lease = await cluster.api.get<Lease>(peersObjects.lease, call).catch(() => undefined);
   return (lease?.spec?.leaseDurationSeconds ?? 0) * 1_000 > defaultElectionTiming.leaseDuration;
 }
 
 /** An agent takes 404s for a failure until they have lasted a minute. */
-function missesCrd(world: World): boolean {
+function missesCrd(world: Simulation): boolean {
   return (
     !world.cluster.hasNodes &&
     world.agents().some((agent) => "StellarNode" in agent.status().discovery.failures)
   );
 }
 
-function holdsDeadSocket({ cluster }: World): boolean {
+function holdsDeadSocket({ cluster }: Simulation): boolean {
   return cluster
     .running()
     .some(({ pod }) => cluster.network.connectionsOf(pod.core).some(({ dead }) => dead));
 }
 
 /** Cores find public peers by themselves, at any time. That may complete a quorum, or show that one of them is behind. */
-function isRegrouping(world: World): boolean {
+function isRegrouping(world: Simulation): boolean {
   const since = world.time.now() - 2 * afterCatchUp;
   return world.cluster
     .running()
@@ -245,11 +245,11 @@ function isRegrouping(world: World): boolean {
     );
 }
 
-function isHeldBack(world: World): boolean {
+function isHeldBack(world: Simulation): boolean {
   return world.agents().some((agent) => agent.status().publish.withheld?.reason === "shrinking");
 }
 
-function isUnreached(world: World): boolean {
+function isUnreached(world: Simulation): boolean {
   return world.cluster
     .running()
     .some(
@@ -259,12 +259,12 @@ function isUnreached(world: World): boolean {
 }
 
 /** A Core without consensus drops a random peer every minute (OUT_OF_SYNC_RECONNECT_DELAY), and finds it again. */
-function isSearching(world: World): boolean {
+function isSearching(world: Simulation): boolean {
   const ends = missingConnections(world).flatMap(({ from, to }) => [from, to]);
   return ends.some(({ pod }) => pod.core.state === "Joining SCP");
 }
 
-async function befall(world: World, atLeastUntil: number): Promise<number> {
+async function befall(world: Simulation, atLeastUntil: number): Promise<number> {
   const { random, time } = world;
   let until = atLeastUntil;
   let count = 0;
@@ -280,7 +280,7 @@ async function befall(world: World, atLeastUntil: number): Promise<number> {
 }
 
 /** Clears all faults. Changes that users made remain. */
-async function settle(world: World): Promise<void> {
+async function settle(world: Simulation): Promise<void> {
   const { cluster, random, trace } = world;
   trace.add("world", "the faults are over");
   world.calm = true;

@@ -5,7 +5,7 @@ import type { StoredList } from "./Rules.ts";
 import { peersObjects } from "../../../testkit/api/peersObjects.ts";
 import { validatorChanges } from "./validatorChanges.ts";
 import { fairWeather, type Weather } from "../../../testkit/api/Weather.ts";
-import type { Fault, World } from "./World.ts";
+import type { Fault, Simulation } from "./Simulation.ts";
 
 type Texts = Readonly<Record<string, string | null>>;
 
@@ -33,7 +33,7 @@ function edited(peersJson: string, edit: (peers: readonly Peer[]) => readonly un
 }
 
 /** Draws an edit of the list by another writer. */
-function drawEdit(world: World, data: Readonly<Record<string, string>>): Edit {
+function drawEdit(world: Simulation, data: Readonly<Record<string, string>>): Edit {
   const { peerCount, peersJson, peersTxt, revision } = configMapKeys;
   const text = data[peersJson] ?? "[]";
   const peerString = `${stranger.ip}:${stranger.port}`;
@@ -66,7 +66,7 @@ function drawEdit(world: World, data: Readonly<Record<string, string>>): Edit {
   return world.random.chance(0.7) ? { data: world.random.pick(texts)() } : world.random.pick(others);
 }
 
-async function edit(world: World, namespace: string): Promise<void> {
+async function edit(world: Simulation, namespace: string): Promise<void> {
   const stored = await world.read<KubeObject & { readonly data?: Readonly<Record<string, string>> }>(
     namespace,
   );
@@ -84,7 +84,7 @@ async function edit(world: World, namespace: string): Promise<void> {
   world.rules.stored(after);
 }
 
-async function editLease(world: World, spec: Readonly<Record<string, unknown>>): Promise<void> {
+async function editLease(world: Simulation, spec: Readonly<Record<string, unknown>>): Promise<void> {
   const { api } = world.cluster;
   await api.patch(peersObjects.lease, { type: "merge", body: { spec } }, world.call).catch(() => undefined);
 }
@@ -94,7 +94,7 @@ export const protection = 45_000;
 
 /** Edits and deletions of the objects that agents and provisioner share. */
 export const storedFaults = {
-  lease: (world: World): Fault | undefined => {
+  lease: (world: Simulation): Fault | undefined => {
     if (!world.fenced) return undefined;
     const { api } = world.cluster;
     if (world.random.chance(0.3))
@@ -124,7 +124,7 @@ export const storedFaults = {
    * Deletes the list, the Lease or both while the provisioners can't see changes to the list. Sometimes the agents
    * learn the result of their last write late, or never.
    */
-  loss: (world: World): Fault | undefined => {
+  loss: (world: Simulation): Fault | undefined => {
     if (!world.fenced) return undefined;
     const { cluster, random, rules, time } = world;
     const lines = world.webhooks.map(({ process }) => process.line);
@@ -155,7 +155,7 @@ export const storedFaults = {
     };
   },
 
-  list: (world: World): Fault => {
+  list: (world: Simulation): Fault => {
     const { configMap } = peersObjects;
     if (world.random.chance(0.8))
       return { what: "another writer on the list", begin: () => edit(world, configMap.namespace) };
@@ -170,14 +170,14 @@ export const storedFaults = {
   },
 
   /** The list can't be written, as when it is immutable or agents have lost their rights. */
-  unwritable: (world: World): Fault => ({
+  unwritable: (world: Simulation): Fault => ({
     what: "the server refuses every write of the list",
     begin: () => void (world.cluster.refusesLists = true),
     longest: 240_000,
     end: () => void (world.cluster.refusesLists = false),
   }),
 
-  copy: (world: World): Fault => {
+  copy: (world: Simulation): Fault => {
     const namespace = world.random.pick(world.cluster.namespaces);
     const touch = (): void => world.rules.copyTouched(namespace);
     if (world.random.chance(0.5))

@@ -1,11 +1,11 @@
 import type { OutsideQuorum } from "./OutsideQuorum.ts";
-import type { World } from "./World.ts";
+import type { Simulation } from "./Simulation.ts";
 
 /** Milliseconds after a restart for which the fleet is watched: at least, and while a Core lacks its quorum. */
 const watched = { least: 15_000, most: 70_000 };
 
 /** Replaces the pod of a validator that needs the outside. Its agent is waiting when its Core starts. */
-async function replacePod({ cluster, random, time, trace }: World): Promise<void> {
+async function replacePod({ cluster, random, time, trace }: Simulation): Promise<void> {
   const candidates = cluster.running().filter(({ pod }) => pod.core.options.quorumSet);
   if (candidates.length === 0) return;
   const { validator } = random.pick(candidates);
@@ -18,7 +18,7 @@ async function replacePod({ cluster, random, time, trace }: World): Promise<void
   core?.start();
 }
 
-async function watch({ cluster, time }: World): Promise<void> {
+async function watch({ cluster, time }: Simulation): Promise<void> {
   const { network } = cluster;
   const end = time.now() + watched.most;
   const isBehind = (): boolean =>
@@ -30,7 +30,7 @@ async function watch({ cluster, time }: World): Promise<void> {
 }
 
 /** Restarts a validator and the way to its quorum in a calm fleet, where no further fault can end a stall by chance. */
-export async function tryRestarts(world: World, outside: OutsideQuorum): Promise<void> {
+export async function tryRestarts(world: Simulation, outside: OutsideQuorum): Promise<void> {
   await replacePod(world);
   await watch(world);
   await world.befall(outside.restart(outside.path, 200));

@@ -1,20 +1,20 @@
 import type { Validator } from "./Validator.ts";
-import type { Fault, World } from "./World.ts";
+import type { Fault, Simulation } from "./Simulation.ts";
 
 /** Milliseconds that a pod's successor takes to start. */
 const slowestStart = 10_000;
 
-function pick(world: World, which: (validator: Validator) => boolean): Validator | undefined {
+function pick(world: Simulation, which: (validator: Validator) => boolean): Validator | undefined {
   const found = world.cluster.validators.filter(which);
   return found.length > 0 ? world.random.pick(found) : undefined;
 }
 
-function isThere(world: World, validator: Validator): boolean {
+function isThere(world: Simulation, validator: Validator): boolean {
   return world.cluster.validators.includes(validator);
 }
 
 /** Starts the validator's next pod after a while, or when the faults end. */
-function replacePod(world: World, validator: Validator): void {
+function replacePod(world: Simulation, validator: Validator): void {
   const start = async (): Promise<void> => {
     const wanted = isThere(world, validator) && !validator.suspended && !validator.pod;
     if (wanted) await world.cluster.startPod(validator);
@@ -27,12 +27,12 @@ function replacePod(world: World, validator: Validator): void {
 
 /** Changes that users make to StellarNodes and pods. */
 export const validatorChanges = {
-  create: (world: World): Fault => ({
+  create: (world: Simulation): Fault => ({
     what: "a StellarNode is created",
     begin: async () => world.createValidator(),
   }),
 
-  delete: (world: World): Fault | undefined => {
+  delete: (world: Simulation): Fault | undefined => {
     const validator = pick(world, () => true);
     return (
       validator && {
@@ -42,19 +42,19 @@ export const validatorChanges = {
     );
   },
 
-  suspend: (world: World): Fault | undefined => {
+  suspend: (world: Simulation): Fault | undefined => {
     const validator = pick(world, ({ pod }) => pod !== undefined);
     return (
       validator && { what: `${validator.name} is suspended`, begin: () => world.cluster.suspend(validator) }
     );
   },
 
-  resume: (world: World): Fault | undefined => {
+  resume: (world: Simulation): Fault | undefined => {
     const validator = pick(world, ({ suspended }) => suspended);
     return validator && { what: `${validator.name} goes on`, begin: () => world.cluster.resume(validator) };
   },
 
-  move: (world: World): Fault | undefined => {
+  move: (world: Simulation): Fault | undefined => {
     const validator = pick(world, ({ pod }) => pod !== undefined);
     const network = world.random.pick(world.networks(validator?.bare));
     if (!validator || validator.network === network) return undefined;
@@ -65,7 +65,7 @@ export const validatorChanges = {
   },
 
   /** Suspends nearly all validators at once, as a human error or an operator bug might. */
-  collapse: (world: World): Fault => {
+  collapse: (world: Simulation): Fault => {
     const gone: Validator[] = [];
     return {
       what: "most validators are suspended at once",
@@ -85,7 +85,7 @@ export const validatorChanges = {
   },
 
   /** Recreates the pod with a new address. */
-  restart: (world: World): Fault | undefined => {
+  restart: (world: Simulation): Fault | undefined => {
     const validator = pick(world, ({ pod }) => pod !== undefined);
     if (!validator) return undefined;
     return {
@@ -98,7 +98,7 @@ export const validatorChanges = {
   },
 
   /** A node loses power. Its pod comes back elsewhere while the other Cores still hold their sockets. */
-  vanish: (world: World): Fault | undefined => {
+  vanish: (world: Simulation): Fault | undefined => {
     const validator = pick(world, ({ pod }) => pod !== undefined);
     const pod = validator?.pod;
     if (!validator || !pod) return undefined;
@@ -113,7 +113,7 @@ export const validatorChanges = {
   },
 
   /** The API forgets a pod whose Core keeps running, so two live Cores have one node id. */
-  forceDelete: (world: World): Fault | undefined => {
+  forceDelete: (world: Simulation): Fault | undefined => {
     const validator = pick(world, ({ pod }) => pod !== undefined);
     const core = validator?.pod?.core;
     if (!validator || !core) return undefined;
@@ -134,7 +134,7 @@ export const validatorChanges = {
   },
 
   /** Installs the operator's CRD, or deletes it and leaves the pods running. */
-  crd: (world: World): Fault | undefined => {
+  crd: (world: Simulation): Fault | undefined => {
     const { cluster, random, time } = world;
     if (world.source !== "auto") return undefined;
     const install = (): void => {

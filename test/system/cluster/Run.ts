@@ -1,6 +1,6 @@
 import type { Report } from "../../../tools/demo/Report.ts";
 import type { Cluster } from "./Cluster.ts";
-import type { Fleet, Spread } from "./Fleet.ts";
+import type { ClusterValidators, Spread } from "./ClusterValidators.ts";
 import type { ValidatorCore } from "./ValidatorCore.ts";
 
 interface Row {
@@ -63,7 +63,7 @@ export type Say = (line: string) => void;
 /** State that the scenarios of a run share. */
 export interface Run {
   readonly cluster: Cluster;
-  readonly fleet: Fleet;
+  readonly fleet: ClusterValidators;
   readonly report: Report;
   readonly spreads: Spreads;
   /** Whether to measure idle agents. */

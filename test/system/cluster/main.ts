@@ -2,7 +2,7 @@ import { parseArgs } from "node:util";
 import { Report } from "../../../tools/demo/Report.ts";
 import { Cluster } from "./Cluster.ts";
 import { type ClusterSettings, readClusterSettings } from "./clusterSettings.ts";
-import { Fleet } from "./Fleet.ts";
+import { ClusterValidators } from "./ClusterValidators.ts";
 import { installChart } from "./installChart.ts";
 import { playChanges } from "./playChanges.ts";
 import { playDrain } from "./playDrain.ts";
@@ -67,7 +67,7 @@ async function play({ cluster, settings, report, rest, only }: Play): Promise<bo
   });
   if (!ready) return false;
   const spreads = new Spreads();
-  const run = { cluster, fleet: new Fleet(cluster, core), report, spreads, core, rest };
+  const run = { cluster, fleet: new ClusterValidators(cluster, core), report, spreads, core, rest };
   if (only.includes("operations")) {
     await playChanges(run);
     await playOperations(run);

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { eventually } from "../../../testkit/time/eventually.ts";
 import { clusterNames } from "./clusterSettings.ts";
-import { Fleet } from "./Fleet.ts";
+import { ClusterValidators } from "./ClusterValidators.ts";
 import { installChart } from "./installChart.ts";
 import { hasDefinition, installDefinition, prepareNamespaces, removeRun } from "./prepareRun.ts";
 import type { Run } from "./Run.ts";
@@ -29,7 +29,7 @@ async function playMode(
   image: string,
   injection: "webhook" | "policy",
 ): Promise<void> {
-  const fleet = new Fleet(cluster, { image });
+  const fleet = new ClusterValidators(cluster, { image });
   const usesSource = (source: string): Promise<unknown> =>
     eventually(`each agent reports the source ${source}`, 60_000, async () => {
       const all = await Promise.all(three.map((name) => cluster.status(namespace, `${name}-0`)));

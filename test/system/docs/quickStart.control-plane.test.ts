@@ -6,8 +6,8 @@ import { after, before, describe, it } from "node:test";
 import { fileURLToPath } from "node:url";
 import { useControlPlane } from "../../../testkit/api/control-plane/useControlPlane.ts";
 import { RealPlane } from "../../../testkit/cluster/planes.ts";
-import { Stage } from "../../../testkit/cluster/Stage.ts";
-import { FakeCores } from "../../../testkit/core/StageCore.ts";
+import { LocalCluster } from "../../../testkit/cluster/LocalCluster.ts";
+import { FakeCores } from "../../../testkit/core/LocalCore.ts";
 import { eventually } from "../../../testkit/time/eventually.ts";
 import { readCommandBlocks } from "./readCommandBlocks.ts";
 import { runCommands } from "./runCommands.ts";
@@ -30,12 +30,12 @@ const steps = blocks
 
 describe("the quick start, with the real webhook and real agents", { skip: plane.skip }, () => {
   let directory: string;
-  let stage: Stage;
+  let stage: LocalCluster;
 
   before(async () => {
     if (plane.skip) return;
     directory = await mkdtemp(join(tmpdir(), "quick-start-"));
-    stage = await Stage.open({
+    stage = await LocalCluster.open({
       plane: new RealPlane(plane),
       cores: new FakeCores("stellar-peer-discovery trial"),
       workloadKind: "StatefulSet",

@@ -3,7 +3,7 @@ import { networkInterfaces } from "node:os";
 import { knownPassphrases } from "../../../lib/contract/networks.ts";
 import { systemClock } from "../../../lib/runtime/Clock.ts";
 import { freePort } from "../../../testkit/network/freePort.ts";
-import { StagedFakeCore, type StageCores } from "../../../testkit/core/StageCore.ts";
+import { LocalFakeCore, type LocalCores } from "../../../testkit/core/LocalCore.ts";
 import { TcpNetwork } from "../cluster/TcpNetwork.ts";
 
 /** Returns a non-loopback IPv4 address of this machine, because endpoints can't have loopback addresses. */
@@ -13,7 +13,7 @@ export function findOwnAddress(): string | undefined {
 }
 
 /** Fake Cores that connect over TCP, on different ports of one address. Each cluster's first Core is in the quorum. */
-export class TcpCores implements StageCores<StagedFakeCore> {
+export class TcpCores implements LocalCores<LocalFakeCore> {
   readonly #host: string;
   readonly #members: readonly string[];
   readonly #servers: Server[] = [];
@@ -23,11 +23,11 @@ export class TcpCores implements StageCores<StagedFakeCore> {
     this.#members = members;
   }
 
-  async make(pod: string): Promise<StagedFakeCore> {
+  async make(pod: string): Promise<LocalFakeCore> {
     const port = await freePort();
     const quorum = { members: this.#members, threshold: Math.ceil((this.#members.length + 1) / 2) };
     const network = new TcpNetwork({ clock: systemClock, port, ...quorum });
-    const core = new StagedFakeCore({
+    const core = new LocalFakeCore({
       clock: systemClock,
       network,
       name: pod,

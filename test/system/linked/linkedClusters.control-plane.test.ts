@@ -9,9 +9,9 @@ import {
 } from "../../../testkit/api/control-plane/startControlPlane.ts";
 import { useControlPlane } from "../../../testkit/api/control-plane/useControlPlane.ts";
 import { applyLink } from "../../../testkit/cluster/applyLink.ts";
-import { areConnected } from "../../../testkit/cluster/LinkedStage.ts";
+import { areConnected } from "../../../testkit/cluster/LinkedLocalCluster.ts";
 import { eventually, longPatience, patience } from "../../../testkit/time/eventually.ts";
-import { LinkedSite } from "./LinkedSite.ts";
+import { LinkedRealCluster } from "./LinkedRealCluster.ts";
 import { ServerBackup } from "./ServerBackup.ts";
 import { findOwnAddress, TcpCores } from "./TcpCores.ts";
 
@@ -33,9 +33,9 @@ describe("three clusters with a validator each", { skip }, () => {
   /** The control plane that is restored from a backup. */
   let first: StartedControlPlane;
   let backup: ServerBackup;
-  let east: LinkedSite;
-  let north: LinkedSite;
-  let west: LinkedSite;
+  let east: LinkedRealCluster;
+  let north: LinkedRealCluster;
+  let west: LinkedRealCluster;
 
   const three = () => [east.core("east-0"), north.core("north-0"), west.core("west-0")];
   const all = ["east/east", "north/north", "west"];
@@ -67,9 +67,9 @@ describe("three clusters with a validator each", { skip }, () => {
     const sites = [first.running, second, third].map((running, index) => {
       const name = clusters[index] ?? "";
       const linkedClusters = clusters.filter((other) => other !== name);
-      return LinkedSite.start({ name, running, directory, linkedClusters, cores });
+      return LinkedRealCluster.start({ name, running, directory, linkedClusters, cores });
     });
-    [east, north, west] = (await Promise.all(sites)) as [LinkedSite, LinkedSite, LinkedSite];
+    [east, north, west] = (await Promise.all(sites)) as [LinkedRealCluster, LinkedRealCluster, LinkedRealCluster];
     for (const site of [east, north, west]) {
       await site.addValidator(site.name, address);
       for (const other of [east, north, west]) if (other !== site) await site.follow(other);

@@ -8,15 +8,15 @@ import { Report } from "../../../tools/demo/Report.ts";
 import { runSteps } from "../../../tools/demo/steps.ts";
 import { runCommand } from "../../../testkit/process/runCommand.ts";
 import { RealPlane } from "../../../testkit/cluster/planes.ts";
-import { Stage } from "../../../testkit/cluster/Stage.ts";
-import { FakeCores } from "../../../testkit/core/StageCore.ts";
+import { LocalCluster } from "../../../testkit/cluster/LocalCluster.ts";
+import { FakeCores } from "../../../testkit/core/LocalCore.ts";
 import { userEnvironment, withOldNode } from "./userShell.ts";
 
 const control = await useControlPlane(import.meta.url, { alone: true });
 
 it("the package, installed outside the checkout, does the main job", { skip: control.skip }, async () => {
   const scratch = await realpath(await mkdtemp(join(tmpdir(), "installed-")));
-  let stage: Stage | undefined;
+  let stage: LocalCluster | undefined;
   try {
     const npm = (...args: readonly string[]) =>
       runCommand(["npm", ...args], { env: userEnvironment, timeout: 600_000 });
@@ -31,7 +31,7 @@ it("the package, installed outside the checkout, does the main job", { skip: con
     const dist = dirname(await realpath(join(bin, "stellar-peers-agent")));
     for (const path of [chart, dist]) assert.ok(path.startsWith(scratch), path);
 
-    const staged = await Stage.open({
+    const staged = await LocalCluster.open({
       plane: new RealPlane(control, { chart }),
       cores: new FakeCores(),
       namespace: "validators",

@@ -10,9 +10,9 @@ import { labels, names } from "../../../lib/contract/names.ts";
 import { applyLink } from "../../../testkit/cluster/applyLink.ts";
 import { runCommand } from "../../../testkit/process/runCommand.ts";
 import { release as releaseName } from "./Installation.ts";
-import { everyone, namespace } from "./MixedFleet.ts";
+import { everyone, namespace } from "./MixedAgents.ts";
 import { type Build, currentBuild, type Release, releasedBuild, releases } from "./releases.ts";
-import { holds, UpgradeScene } from "./UpgradeScene.ts";
+import { holds, UpgradingCluster } from "./UpgradingCluster.ts";
 
 const timeout = 900_000;
 
@@ -25,7 +25,7 @@ async function target(): Promise<Build> {
  * Links the cluster to itself with the released command line. The provisioner opens the Secret and reads the list, and
  * then declines to mirror its own cluster.
  */
-async function link({ control, plane }: UpgradeScene, { dist }: Build): Promise<void> {
+async function link({ control, plane }: UpgradingCluster, { dist }: Build): Promise<void> {
   const cluster = ["--kubeconfig", control.kubeconfig, "--name", "east", "--server", control.url];
   // Only a token that expires needs no controller.
   const printed = await runCommand([
@@ -41,7 +41,7 @@ async function link({ control, plane }: UpgradeScene, { dist }: Build): Promise<
   await applyLink(plane.api, printed);
 }
 
-async function upgradeScenario(scene: UpgradeScene, release: Release, certManager: boolean): Promise<void> {
+async function upgradeScenario(scene: UpgradingCluster, release: Release, certManager: boolean): Promise<void> {
   const { fleet, installation } = scene;
   const [old, next] = [await releasedBuild(release.commit), await target()];
   const hasLink = release.links && (certManager || !release.certManager);
@@ -124,14 +124,14 @@ describe("earlier releases", { concurrency: 2 }, () => {
       it(
         `upgrades ${release.commit} with ${certManager ? "cert-manager" : "default values"}`,
         { timeout },
-        (test) => UpgradeScene.play(test, (scene) => upgradeScenario(scene, release, certManager)),
+        (test) => UpgradingCluster.play(test, (scene) => upgradeScenario(scene, release, certManager)),
       );
 
   it(
     "names an agent of 0eaf7cd that a leader of d31ee33 blocked, with a cure that works",
     { timeout },
     (test) =>
-      UpgradeScene.play(test, async (scene) => {
+      UpgradingCluster.play(test, async (scene) => {
         const { fleet, installation } = scene;
         const [first, second, next] = [
           await releasedBuild("0eaf7cd"),
@@ -165,7 +165,7 @@ describe("earlier releases", { concurrency: 2 }, () => {
   );
 
   it("leaves no right to the list behind after a rollback to 0eaf7cd", { timeout }, (test) =>
-    UpgradeScene.play(test, async (scene) => {
+    UpgradingCluster.play(test, async (scene) => {
       const { control, fleet, installation } = scene;
       const [old, next] = [await releasedBuild("0eaf7cd"), await target()];
       const may = async (verb: string, resource: string, more: object = {}): Promise<boolean> => {

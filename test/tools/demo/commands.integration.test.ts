@@ -12,8 +12,8 @@ import type { PodHistory } from "../../../cli/page/Fleet.ts";
 import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
 import { eventually, longPatience } from "../../../testkit/time/eventually.ts";
 import { MemoryPlane } from "../../../testkit/cluster/planes.ts";
-import { Stage } from "../../../testkit/cluster/Stage.ts";
-import { FakeCores } from "../../../testkit/core/StageCore.ts";
+import { LocalCluster } from "../../../testkit/cluster/LocalCluster.ts";
+import { FakeCores } from "../../../testkit/core/LocalCore.ts";
 
 const path = (relative: string): string => fileURLToPath(new URL(relative, import.meta.url));
 
@@ -22,7 +22,7 @@ const cli = path("../../../dist/cli.js");
 describe("the command line in the demo's cluster", () => {
   let directory: string;
   let plane: MemoryPlane;
-  let stage: Stage;
+  let stage: LocalCluster;
 
   before(async () => {
     directory = await mkdtemp(join(tmpdir(), "demo-commands-"));
@@ -31,7 +31,7 @@ describe("the command line in the demo's cluster", () => {
       directory,
       name: "demo",
     });
-    stage = await Stage.open({
+    stage = await LocalCluster.open({
       plane,
       cores: new FakeCores(),
       namespace: "stellar",

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { eventually, patience } from "../../time/eventually.ts";
 import type { FakeCore } from "./FakeCore.ts";
 import { type Exchange, type RawAnswer, type Recording, sendRaw } from "./Recording.ts";
-import type { RecordedInfo, ReplayScene } from "./ReplayScene.ts";
+import type { RecordedInfo, ReplayedNetwork } from "./ReplayedNetwork.ts";
 
 /** Asserts that the fake responds with the recorded bytes. */
 async function assertSame(core: FakeCore, { body, headers, request, statusLine }: Exchange): Promise<void> {
@@ -69,7 +69,7 @@ interface Replay {
   readonly what: string;
   readonly matches: (exchange: Exchange) => boolean;
   readonly replay: (
-    scene: ReplayScene,
+    scene: ReplayedNetwork,
     exchanges: readonly Exchange[],
     recording: Recording,
   ) => Promise<void>;

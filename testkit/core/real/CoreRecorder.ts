@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
-import type { CoreRequest } from "../StageCore.ts";
+import type { CoreRequest } from "../LocalCore.ts";
 
 /** The parts of a Core's reported state that runs with real Cores need. */
 export interface CoreState {

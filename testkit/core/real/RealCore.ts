@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { eventually } from "../../time/eventually.ts";
 import { runCommand } from "../../process/runCommand.ts";
-import type { StageCore } from "../StageCore.ts";
+import type { LocalCore } from "../LocalCore.ts";
 import { coreConfiguration, type CoreConfiguration } from "./coreConfiguration.ts";
 import { askInfo, CoreRecorder, type CoreState, type RecordedRequest } from "./CoreRecorder.ts";
 
@@ -64,7 +64,7 @@ const file = "stellar-core.cfg";
 const logs = ["output", "stellar-core.log"];
 
 /** A real stellar-core process with its own folder. It exits on `stop` or when this process exits. */
-export class RealCore implements StageCore {
+export class RealCore implements LocalCore {
   readonly port: number;
   readonly #options: RealCoreOptions;
   readonly #url: string;

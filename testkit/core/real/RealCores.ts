@@ -1,7 +1,7 @@
 import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
 import { knownPassphrases } from "../../../lib/contract/networks.ts";
-import type { StageCores } from "../StageCore.ts";
+import type { LocalCores } from "../LocalCore.ts";
 import { type CoreIdentity, makeCoreIdentity } from "./coreConfiguration.ts";
 import { RealCore } from "./RealCore.ts";
 import { freePort } from "../../network/freePort.ts";
@@ -25,7 +25,7 @@ export interface RealCoresOptions {
  * Real Cores on a private loopback network. They use testnet's passphrase to match their StellarNodes, but know no
  * testnet peers.
  */
-export class RealCores implements StageCores<RealCore> {
+export class RealCores implements LocalCores<RealCore> {
   readonly #options: RealCoresOptions;
   readonly #quorum: ReadonlyMap<string, CoreIdentity>;
 

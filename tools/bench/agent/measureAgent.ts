@@ -13,7 +13,7 @@ import { measureAgentRest } from "./measureAgentRest.ts";
 import { measureStarts } from "./measureStarts.ts";
 import { measureRest, type Rest } from "./measureRest.ts";
 import { agentProgram, bareNodeProgram, reloaderProgram } from "./programs.ts";
-import { SwapScene } from "./SwapScene.ts";
+import { GrowingList } from "./GrowingList.ts";
 
 /** Durations and repetitions, which are saved with the results. */
 interface BenchSettings {
@@ -96,7 +96,7 @@ async function measureRests(
 }
 
 async function peerAtRest(settings: BenchSettings, directory: string, binary: string): Promise<Rest> {
-  const scene = await SwapScene.open(directory, settings.validators, 0);
+  const scene = await GrowingList.open(directory, settings.validators, 0);
   const port = await freePort();
   const program = reloaderProgram({ binary, directory, port, url: scene.reloadUrl });
   try {
@@ -118,7 +118,7 @@ async function nodeAtRest({ restSeconds }: BenchSettings): Promise<Rest> {
 }
 
 async function agentSwaps(settings: BenchSettings, directory: string, kubeconfig: string): Promise<Swaps> {
-  const scene = await SwapScene.open(directory, 2, settings.swaps);
+  const scene = await GrowingList.open(directory, 2, settings.swaps);
   const healthPort = await freePort();
   const program = await agentProgram({ ...scene.own, kubeconfig, directory, healthPort, coreUrl: scene.url });
   try {
@@ -145,7 +145,7 @@ async function healthy(url: string): Promise<void> {
 }
 
 async function peerSwaps(settings: BenchSettings, directory: string, binary: string): Promise<Swaps> {
-  const scene = await SwapScene.open(directory, 2, settings.swaps);
+  const scene = await GrowingList.open(directory, 2, settings.swaps);
   const port = await freePort();
   const program = reloaderProgram({ binary, directory, port, url: scene.reloadUrl });
   try {

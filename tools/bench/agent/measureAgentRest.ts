@@ -3,7 +3,7 @@ import { freePort } from "../../../testkit/network/freePort.ts";
 import type { BenchServer } from "../server/openServer.ts";
 import { measureRest, type Rest } from "./measureRest.ts";
 import { agentProgram } from "./programs.ts";
-import { SwapScene } from "./SwapScene.ts";
+import { GrowingList } from "./GrowingList.ts";
 
 interface RestSettings {
   /** How long CPU time is measured. */
@@ -25,7 +25,7 @@ export async function measureAgentRest(
   hold?: Promise<unknown>,
 ): Promise<Rest & { readonly connections: number }> {
   const pod = fleet.pods(validators).at(role === "leader" ? 0 : -1) ?? "";
-  const scene = await SwapScene.open(directory, validators, 0, Number(/\d+/.exec(pod)?.[0]));
+  const scene = await GrowingList.open(directory, validators, 0, Number(/\d+/.exec(pod)?.[0]));
   const healthPort = await freePort();
   const place = { kubeconfig, directory, healthPort, coreUrl: scene.url, maxDialedPeers };
   const program = await agentProgram({ ...scene.own, ...place });

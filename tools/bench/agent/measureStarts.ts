@@ -3,7 +3,7 @@ import type { Figure } from "../../report/Figure.ts";
 import type { Program } from "../measure/Program.ts";
 import type { BenchServer } from "../server/openServer.ts";
 import { agentProgram, bareNodeProgram, reloaderProgram } from "./programs.ts";
-import { SwapScene } from "./SwapScene.ts";
+import { GrowingList } from "./GrowingList.ts";
 
 interface Starter {
   readonly of: string;
@@ -20,7 +20,7 @@ export async function measureStarts(
   directory: string,
   binary: string,
 ): Promise<readonly Figure[]> {
-  const scene = await SwapScene.open(directory, validators, 0);
+  const scene = await GrowingList.open(directory, validators, 0);
   const place = { ...scene.own, kubeconfig, directory, coreUrl: scene.url };
   // An agent that is killed as the leader would keep the Lease from the next measurement.
   const agent = (healthPort: number) => agentProgram({ ...place, healthPort }, { CANDIDATE: "false" });

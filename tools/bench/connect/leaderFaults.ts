@@ -1,4 +1,4 @@
-import type { ConnectScene, Validator } from "./ConnectScene.ts";
+import type { MovingValidators, Validator } from "./MovingValidators.ts";
 
 export interface Disturbance {
   /** A validator whose Core is not expected to get the new address. */
@@ -7,7 +7,7 @@ export interface Disturbance {
 }
 
 /** Disrupts the leader right before a validator's address changes. */
-export type LeaderFault = (scene: ConnectScene) => Promise<Disturbance>;
+export type LeaderFault = (scene: MovingValidators) => Promise<Disturbance>;
 
 export const leaderFaults = {
   undisturbed: () => Promise.resolve({}),

@@ -6,7 +6,7 @@ import { setTimeout as pass } from "node:timers/promises";
 import { promisify } from "node:util";
 import type { Figure } from "../../report/Figure.ts";
 import { openServer } from "../server/openServer.ts";
-import { type Connected, ConnectScene } from "./ConnectScene.ts";
+import { type Connected, MovingValidators } from "./MovingValidators.ts";
 import { type LeaderFault, leaderFaults } from "./leaderFaults.ts";
 
 const run = promisify(execFile);
@@ -115,7 +115,7 @@ async function measureNetwork(
 ): Promise<ReadonlyMap<string, readonly Change[]>> {
   const server = await openServer(controlPlane, validators + changes + 1);
   const directory = await mkdtemp(join(tmpdir(), "bench-connect-"));
-  const scene = new ConnectScene(server, directory, bundle);
+  const scene = new MovingValidators(server, directory, bundle);
   const taken = new Map<string, readonly Change[]>();
   try {
     await scene.start(validators, changes + 1);

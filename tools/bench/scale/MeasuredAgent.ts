@@ -5,7 +5,7 @@ import { freePort } from "../../../testkit/network/freePort.ts";
 import { kubeconfigText } from "../../../testkit/api/kubeconfigText.ts";
 import { TcpProxy } from "../../../testkit/network/TcpProxy.ts";
 import { agentProgram } from "../agent/programs.ts";
-import { SwapScene } from "../agent/SwapScene.ts";
+import { GrowingList } from "../agent/GrowingList.ts";
 import type { Program } from "../measure/Program.ts";
 import type { BenchServer } from "../server/openServer.ts";
 
@@ -13,10 +13,10 @@ import type { BenchServer } from "../server/openServer.ts";
 export class MeasuredAgent {
   readonly program: Program;
   readonly proxy: TcpProxy;
-  readonly #scene: SwapScene;
+  readonly #scene: GrowingList;
   readonly #events: string[] = [];
 
-  private constructor(program: Program, proxy: TcpProxy, scene: SwapScene) {
+  private constructor(program: Program, proxy: TcpProxy, scene: GrowingList) {
     this.program = program;
     this.proxy = proxy;
     this.#scene = scene;
@@ -26,7 +26,7 @@ export class MeasuredAgent {
   /** Resolves once the agent has connected its Core. */
   static async start(server: BenchServer, validators: number): Promise<MeasuredAgent> {
     const directory = await mkdtemp(join(server.directory, "peers-"));
-    const [scene, proxy] = [await SwapScene.open(directory, validators, 0), await TcpProxy.open(server.url)];
+    const [scene, proxy] = [await GrowingList.open(directory, validators, 0), await TcpProxy.open(server.url)];
     const kubeconfig = `${directory}.kubeconfig`;
     await writeFile(kubeconfig, kubeconfigText({ url: proxy.url, ca: server.ca, token: server.token }));
     const place = {

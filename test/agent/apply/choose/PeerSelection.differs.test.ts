@@ -2,14 +2,14 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { makeExternal } from "../../../../testkit/fixtures/makeExternal.ts";
 import { makeValidator } from "../../../../testkit/fixtures/makeValidator.ts";
-import { SelectionScene } from "../SelectionScene.ts";
+import { ScriptedSelection } from "../ScriptedSelection.ts";
 
 const two = [makeValidator(1), makeValidator(2)];
 const three = [...two, makeValidator(3)];
 
 describe("the reported difference between the mounted list and the view", () => {
   it("has entries and a duration, until the list has caught up", async () => {
-    const scene = new SelectionScene();
+    const scene = new ScriptedSelection();
     scene.view.see(two);
     scene.mount(two);
     assert.deepEqual([scene.differs(), scene.selection.differsFor()], [undefined, 0]);
@@ -25,7 +25,7 @@ describe("the reported difference between the mounted list and the view", () => 
   });
 
   it("continues if the list changes but still differs", async () => {
-    const scene = new SelectionScene();
+    const scene = new ScriptedSelection();
     scene.view.see(three);
     scene.mount(two);
     scene.differs();
@@ -36,17 +36,17 @@ describe("the reported difference between the mounted list and the view", () => 
   });
 
   it("is absent without a mounted list or a view", async () => {
-    const scene = new SelectionScene();
+    const scene = new ScriptedSelection();
     scene.view.see(two);
     assert.equal(scene.differs(), undefined);
-    const viewless = new SelectionScene();
+    const viewless = new ScriptedSelection();
     viewless.mount(two);
     await viewless.clock.advance(20_000);
     assert.equal(viewless.differs(), undefined);
   });
 
   it("is absent while the view is not fresh, and starts over afterwards", async () => {
-    const scene = await new SelectionScene().growOld(two);
+    const scene = await new ScriptedSelection().growOld(two);
     scene.mount(three);
     await scene.clock.advance(100_000);
     assert.deepEqual([scene.differs(), scene.selection.differsFor()], [undefined, 0]);
@@ -55,7 +55,7 @@ describe("the reported difference between the mounted list and the view", () => 
   });
 
   it("is none while the leader only has other static peers in its settings", () => {
-    const scene = new SelectionScene();
+    const scene = new ScriptedSelection();
     scene.view.see([...two, makeExternal(1)]);
     scene.mount([...two, makeExternal(2)]);
     assert.equal(scene.differs(), undefined);
@@ -64,7 +64,7 @@ describe("the reported difference between the mounted list and the view", () => 
   });
 
   it("is none if only names differ, or fields that the leader's version does not know", () => {
-    const scene = new SelectionScene();
+    const scene = new ScriptedSelection();
     scene.view.see(two);
     scene.mount([makeValidator(1), makeValidator(2, { name: "renamed" })]);
     assert.equal(scene.differs(), undefined);

@@ -5,7 +5,7 @@ import type { Peer } from "../../../../lib/contract/Peer.ts";
 import { makeDocument } from "../../../../testkit/fixtures/makeDocument.ts";
 import { makeExternal } from "../../../../testkit/fixtures/makeExternal.ts";
 import { makeValidator } from "../../../../testkit/fixtures/makeValidator.ts";
-import { SelectionScene } from "../SelectionScene.ts";
+import { ScriptedSelection } from "../ScriptedSelection.ts";
 
 function makeMany(from: number, count: number): readonly Peer[] {
   return Array.from({ length: count }, (_, index) => makeValidator(from + index));
@@ -57,7 +57,7 @@ const three = [...two, makeValidator(3)];
 
 describe("a selection of peers after the start", () => {
   it("waits 10 s for the first view, whatever is mounted", async () => {
-    const scene = new SelectionScene();
+    const scene = new ScriptedSelection();
     scene.mount(three);
     assert.equal(scene.source(), undefined);
     assert.equal(scene.selection.changesIn(), 5_000);
@@ -75,7 +75,7 @@ describe("a selection of peers after the start", () => {
   });
 
   it("stops waiting when the first API request fails", async () => {
-    const scene = new SelectionScene();
+    const scene = new ScriptedSelection();
     scene.mount(three);
     await scene.clock.advance(100);
     scene.view.failed = true;
@@ -85,7 +85,7 @@ describe("a selection of peers after the start", () => {
 
   it("uses the first view as soon as it exists", async () => {
     for (const at of [0, 3_000, 20_000]) {
-      const scene = new SelectionScene();
+      const scene = new ScriptedSelection();
       scene.mount(three);
       await scene.clock.advance(at);
       scene.source();
@@ -95,7 +95,7 @@ describe("a selection of peers after the start", () => {
   });
 
   it("checks every 5 s while there is no source", async () => {
-    const scene = new SelectionScene();
+    const scene = new ScriptedSelection();
     await scene.clock.advance(20_000);
     assert.equal(scene.source(), undefined);
     assert.equal(scene.selection.changesIn(), 5_000);
@@ -104,7 +104,7 @@ describe("a selection of peers after the start", () => {
 
 describe("a selection of peers", () => {
   it("keeps a view that matched the API less than 60 s ago, and knows when it expires", async () => {
-    const scene = new SelectionScene();
+    const scene = new ScriptedSelection();
     scene.view.see(two);
     scene.view.cutOff();
     await scene.clock.advance(59_000);
@@ -113,7 +113,7 @@ describe("a selection of peers", () => {
   });
 
   it("keeps an outdated view for 10 s more", async () => {
-    const scene = new SelectionScene();
+    const scene = new ScriptedSelection();
     scene.view.see(two);
     scene.view.cutOff();
     await scene.clock.advance(60_000);
@@ -128,7 +128,7 @@ describe("a selection of peers", () => {
   });
 
   it("keeps its view after a pause of the process", async () => {
-    const scene = new SelectionScene();
+    const scene = new ScriptedSelection();
     scene.view.see(two);
     assert.equal(scene.source(), "picture");
     scene.view.cutOff();
@@ -142,7 +142,7 @@ describe("a selection of peers", () => {
   });
 
   it("gives an outdated view 10 s each time", async () => {
-    const scene = new SelectionScene();
+    const scene = new ScriptedSelection();
     scene.view.see(two);
     for (let outage = 0; outage < 3; outage += 1) {
       scene.view.cutOff(60_000);
@@ -154,7 +154,7 @@ describe("a selection of peers", () => {
   });
 
   it("checks every 5 s whether its view is fresh again, and then uses it", async () => {
-    const scene = await new SelectionScene().growOld(two);
+    const scene = await new ScriptedSelection().growOld(two);
     assert.equal(scene.selection.changesIn(), 5_000);
     scene.mount(three);
     assert.equal(scene.source(), "file");
@@ -164,7 +164,7 @@ describe("a selection of peers", () => {
   });
 
   it("never uses a list that is older than the view", async () => {
-    const scene = new SelectionScene();
+    const scene = new ScriptedSelection();
     scene.mount(three);
     await scene.clock.advance(1);
     await scene.growOld(two);
@@ -174,7 +174,7 @@ describe("a selection of peers", () => {
   });
 
   it("returns to its last view if the API confirmed that after the list arrived", async () => {
-    const scene = await new SelectionScene().growOld(two);
+    const scene = await new ScriptedSelection().growOld(two);
     scene.mount(three);
     assert.equal(scene.source(), "file");
     await scene.clock.advance(1_000);
@@ -188,7 +188,7 @@ describe("a selection of peers", () => {
 
   it("has static peers among them, whatever counts", async () => {
     const external = makeExternal(1);
-    const scene = await new SelectionScene([external]).growOld(two);
+    const scene = await new ScriptedSelection([external]).growOld(two);
     assert.deepEqual(scene.selection.choose()?.peers, [...two, external]);
     scene.mount(three);
     assert.deepEqual(scene.selection.choose()?.peers, [...three, external]);
@@ -197,13 +197,13 @@ describe("a selection of peers", () => {
   });
 
   it("stays the same array while nothing changes, so that the plan is reused", () => {
-    const scene = new SelectionScene([makeExternal(1)]);
+    const scene = new ScriptedSelection([makeExternal(1)]);
     scene.view.see(two);
     assert.equal(scene.selection.choose()?.peers, scene.selection.choose()?.peers);
   });
 
   it("logs each change of source once, with the reason", async () => {
-    const scene = await new SelectionScene().growOld(two);
+    const scene = await new ScriptedSelection().growOld(two);
     for (let check = 0; check < 3; check += 1) scene.source();
     scene.mount(three);
     for (let check = 0; check < 3; check += 1) scene.source();
@@ -222,7 +222,7 @@ describe("a selection of peers", () => {
   });
 
   it("knows when its peers came into use: at a change of the view or of the source", async () => {
-    const scene = await new SelectionScene().growOld(two);
+    const scene = await new ScriptedSelection().growOld(two);
     assert.equal(scene.selection.choose()?.since, 0);
     scene.mount(three);
     await scene.clock.advance(4_000);

@@ -1,7 +1,7 @@
 import { parseArgs } from "node:util";
 import { peersObjects } from "../../../../testkit/api/peersObjects.ts";
 import type { StoredList } from "../Rules.ts";
-import { LargeWorld } from "./LargeWorld.ts";
+import { LargeSimulation } from "./LargeSimulation.ts";
 
 const help = `npm run simulate:large -- [OPTIONS]
 
@@ -18,14 +18,14 @@ function say(line: string): void {
 }
 
 /** Reports the virtual time (seconds) and the CPU time per agent (milliseconds) that the world takes to settle. */
-async function settle(world: LargeWorld): Promise<string> {
+async function settle(world: LargeSimulation): Promise<string> {
   const [from, { user }] = [world.time.now(), process.cpuUsage()];
   await world.settle();
   const spent = (process.cpuUsage().user - user) / 1_000 / world.cluster.validators.length;
   return `connected after ${(world.time.now() - from) / 1_000} s, ${spent.toFixed(1)} ms of processor for each agent`;
 }
 
-async function describe(world: LargeWorld): Promise<string> {
+async function describe(world: LargeSimulation): Promise<string> {
   const graph = world.connections();
   const dialed = graph.dials.map((each) => each.length);
   const list = await world.cluster.api.get<StoredList>(peersObjects.configMap, {
@@ -56,7 +56,7 @@ async function main(): Promise<void> {
   }
   const [count, steps] = [Number(values.validators), Number(values.steps)];
   const period = (Number(values.minutes) * 60_000) / steps;
-  const world = new LargeWorld(1);
+  const world = new LargeSimulation(1);
   await world.open(count);
   say(`${count} validators start: ${await settle(world)}`);
   const pods = [...world.cluster.validators];

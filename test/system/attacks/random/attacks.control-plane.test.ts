@@ -4,7 +4,7 @@ import { systemClock } from "../../../../lib/runtime/Clock.ts";
 import { useControlPlane } from "../../../../testkit/api/control-plane/useControlPlane.ts";
 import { eventually } from "../../../../testkit/time/eventually.ts";
 import type { Tally } from "./Attacker.ts";
-import { AttackScene } from "./AttackScene.ts";
+import { AttackedValidators } from "./AttackedValidators.ts";
 
 const seconds = Number(process.env["ATTACK_SECONDS"] ?? 6);
 const seed = Number(process.env["ATTACK_SEED"] ?? 1);
@@ -25,7 +25,7 @@ function sum(tallies: Iterable<Tally>): readonly [accepted: number, refused: num
 }
 
 describe("a fleet under random attacks", { skip: control.skip }, () => {
-  let scene: AttackScene;
+  let scene: AttackedValidators;
 
   async function well(what: string): Promise<void> {
     let losses: readonly string[] = [];
@@ -44,7 +44,7 @@ describe("a fleet under random attacks", { skip: control.skip }, () => {
     const load = isLong
       ? { pause: [50, 400] as const, longestLease: 60 }
       : { pause: [10, 60] as const, longestLease: 3 };
-    scene = await AttackScene.open({ control, seed, ...load });
+    scene = await AttackedValidators.open({ control, seed, ...load });
     await well("all is well at first");
   });
   after(async () => {

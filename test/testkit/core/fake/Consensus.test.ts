@@ -3,7 +3,7 @@ import { describe, it } from "node:test";
 import { CoreDatabase } from "../../../../testkit/core/fake/CoreDatabase.ts";
 import type { CoreModel } from "../../../../testkit/core/fake/CoreModel.ts";
 import { coreTraits, type CoreVersion } from "../../../../testkit/core/fake/CoreVersion.ts";
-import { NetworkScene } from "../../../../testkit/core/fake/NetworkScene.ts";
+import { ModelCores } from "../../../../testkit/core/fake/ModelCores.ts";
 import { readRecording, type SeenState } from "../../../../testkit/core/fake/Recording.ts";
 
 const versions = ["19.0.1", "27.1.0"] as const;
@@ -32,7 +32,7 @@ describe("the quorum of the fake network", () => {
       [20, 14],
       [40, 27],
     ] as const) {
-      const scene = new NetworkScene();
+      const scene = new ModelCores();
       const last = scene.make();
       for (let index = needed; index < members; index += 1) scene.make();
       const cores = scene.startMany(needed - 1);
@@ -51,14 +51,14 @@ describe("the quorum of the fake network", () => {
   });
 
   it("can be set so that two Cores connected only to each other close ledgers", async () => {
-    const scene = new NetworkScene({ quorum: 2 });
+    const scene = new ModelCores({ quorum: 2 });
     const [a, b] = await scene.startPair();
     for (let index = 0; index < 8; index += 1) scene.make();
     assert.ok(a.ledgerAgeSeconds < 5 && b.ledgerAgeSeconds < 5);
   });
 
   it("is not held by two of ten, however well connected they say they are", async () => {
-    const scene = new NetworkScene();
+    const scene = new ModelCores();
     for (let index = 0; index < 8; index += 1) scene.make();
     const [a, b] = await scene.startPair();
     assert.deepEqual([a.authenticatedPeers, b.authenticatedPeers], [1, 1]);
@@ -66,7 +66,7 @@ describe("the quorum of the fake network", () => {
   });
 
   it("counts neither non-members nor Cores on another network", async () => {
-    const scene = new NetworkScene();
+    const scene = new ModelCores();
     const members = scene.startMany(3);
     const watcher = scene.start({ quorumMember: false });
     const stranger = scene.start({ passphrase: "another" });
@@ -82,7 +82,7 @@ describe("the quorum of the fake network", () => {
   });
 
   it("may be none at all: each closes by itself", async () => {
-    const scene = new NetworkScene({ quorum: 0 });
+    const scene = new ModelCores({ quorum: 0 });
     const [a, b] = [scene.start(), scene.start()];
     await scene.clock.advance(18_300);
     assert.deepEqual([a.ledger, a.ledgerAgeSeconds, b.ledger], [5, 1, 5]);
@@ -91,7 +91,7 @@ describe("the quorum of the fake network", () => {
 
 describe("the ledgers of the fake network", () => {
   it("come every 5 s, the first 2 s after the quorum is there, for all at once", async () => {
-    const scene = new NetworkScene();
+    const scene = new ModelCores();
     const cores = scene.startMany(4);
     scene.chain(cores);
     await scene.clock.advance(2_030);
@@ -103,7 +103,7 @@ describe("the ledgers of the fake network", () => {
   });
 
   it("end with the quorum, and go on where they ended when it is back", async () => {
-    const scene = new NetworkScene();
+    const scene = new ModelCores();
     const cores = scene.startMany(3);
     scene.chain(cores);
     await scene.clock.advance(20_000);
@@ -118,7 +118,7 @@ describe("the ledgers of the fake network", () => {
   });
 
   it("that a restarted Core missed, up to 12, it has as soon as it is back among its peers", async () => {
-    const scene = new NetworkScene();
+    const scene = new ModelCores();
     const cores = scene.startMany(4);
     for (const core of cores) for (const other of cores) scene.network.connect(core, other.address);
     await scene.until(() => cores.every((core) => scene.peersOf(core).length === 3));
@@ -136,7 +136,7 @@ for (const version of versions)
   describe(`states of a fake Core ${version}`, () => {
     it("without a quorum: those recorded, at their times", async () => {
       const [, synced, joining] = statesOf(version, "alone_no_quorum_states");
-      const scene = new NetworkScene({ quorum: 2 });
+      const scene = new ModelCores({ quorum: 2 });
       const core = scene.start({ version });
       assert.equal(core.state, synced?.state);
       await scene.clock.advance(34_900);
@@ -149,7 +149,7 @@ for (const version of versions)
 
     /** b_network, quorum_lost_states and quorum_loss. */
     it("that loses the quorum: Synced! until its ledger is 35 s old, and again as soon as a ledger comes", async () => {
-      const scene = new NetworkScene({ quorum: 2 });
+      const scene = new ModelCores({ quorum: 2 });
       const [a, b] = [scene.start({ version }), scene.start({ version })];
       scene.network.connect(a, b.address);
       await scene.clock.advance(2_100);
@@ -165,7 +165,7 @@ for (const version of versions)
 
     /** d_catchup: Synced! with an old ledger until 35 s, Catching up, Synced!. */
     it("that is far behind: believes itself in step for 35 s, catches up, and is", async () => {
-      const scene = new NetworkScene({ quorum: 2 });
+      const scene = new ModelCores({ quorum: 2 });
       const others = scene.startMany(2, { version });
       scene.chain(others);
       await scene.clock.advance(100_000);
@@ -181,7 +181,7 @@ for (const version of versions)
 
     /** d_catchup, "brand-new db joins running network (--wait-for-consensus)"; g_boot, wait_for_consensus_alone. */
     it("that waits for consensus: is Joining SCP or Connected until it hears the network", async () => {
-      const scene = new NetworkScene({ quorum: 2 });
+      const scene = new ModelCores({ quorum: 2 });
       const others = scene.startMany(2, { version });
       scene.chain(others);
       await scene.clock.advance(100_000);

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { NetworkScene } from "../../../../testkit/core/fake/NetworkScene.ts";
+import { ModelCores } from "../../../../testkit/core/fake/ModelCores.ts";
 import { readRecording } from "../../../../testkit/core/fake/Recording.ts";
 
 const dead = "203.0.113.9:11625";
@@ -24,7 +24,7 @@ function recorded(what: string): number {
 
 describe("handshakes on the fake network", () => {
   it("authenticate both sides within the recorded time after /connect, and show as strings until then", async () => {
-    const scene = new NetworkScene({ quorum: 2 });
+    const scene = new ModelCores({ quorum: 2 });
     const [a, b] = [scene.start(), scene.start()];
     scene.network.connect(a, b.address);
     assert.deepEqual(
@@ -44,7 +44,7 @@ describe("handshakes on the fake network", () => {
    * Measured on 27.1 (see the facts): a dial takes 2 s at a dead address, and 5 s if a server accepts but is silent.
    */
   it("with nobody stay pending for 2 s, with a silent peer and one of another passphrase for 5 s", async () => {
-    const scene = new NetworkScene({ quorum: 2 });
+    const scene = new ModelCores({ quorum: 2 });
     const a = scene.start();
     const other = scene.start({ passphrase: "another" });
     const stopped = scene.make();
@@ -67,7 +67,7 @@ describe("handshakes on the fake network", () => {
    * Peer::recvHello, "already-connected peer". h_pending_peers shows that moment. In start3, one pair took 3 s longer.
    */
   it("of two that dial each other at once are both refused, and come about on a later tick", async () => {
-    const scene = new NetworkScene({ quorum: 2 });
+    const scene = new ModelCores({ quorum: 2 });
     const [a, b] = [scene.start(), scene.start()];
     scene.network.connect(a, b.address);
     scene.network.connect(b, a.address);
@@ -78,7 +78,7 @@ describe("handshakes on the fake network", () => {
   });
 
   it("are not begun with a peer that has said HELLO", async () => {
-    const scene = new NetworkScene({ quorum: 2 });
+    const scene = new ModelCores({ quorum: 2 });
     const [a, b] = [scene.start(), scene.start()];
     scene.network.connect(a, b.address);
     await scene.clock.advance(10);
@@ -88,7 +88,7 @@ describe("handshakes on the fake network", () => {
   });
 
   it("with oneself end at once", async () => {
-    const scene = new NetworkScene({ quorum: 2 });
+    const scene = new ModelCores({ quorum: 2 });
     const a = scene.start();
     scene.network.connect(a, a.address);
     await scene.clock.advance(100);
@@ -99,7 +99,7 @@ describe("handshakes on the fake network", () => {
 describe("slots on the fake network", () => {
   /** PeersList::acceptAuthenticatedPeer: counted once the handshake has succeeded. */
   it("let a Core keep 8 peers that it called, and drop the ninth after its handshake", async () => {
-    const scene = new NetworkScene({ quorum: 2 });
+    const scene = new ModelCores({ quorum: 2 });
     const a = scene.start();
     const others = scene.startMany(9);
     for (const other of others) scene.network.connect(a, other.address);
@@ -111,7 +111,7 @@ describe("slots on the fake network", () => {
   });
 
   it("let 64 call a Core", async () => {
-    const scene = new NetworkScene({ quorum: 2 });
+    const scene = new ModelCores({ quorum: 2 });
     const a = scene.start();
     const others = scene.startMany(65);
     for (const other of others) scene.network.connect(other, a.address);
@@ -121,7 +121,7 @@ describe("slots on the fake network", () => {
 
   /** OverlayManagerImpl::availableOutboundAuthenticatedSlots. */
   it("are 3 for what a Core dials by itself, while nobody has called it", async () => {
-    const scene = new NetworkScene({ quorum: 2 });
+    const scene = new ModelCores({ quorum: 2 });
     const a = scene.start();
     const others = scene.startMany(5);
     for (const other of others) scene.network.connect(a, other.address);
@@ -135,7 +135,7 @@ describe("slots on the fake network", () => {
 
 describe("the peer tables of the fake network", () => {
   it("bring a peer back by itself within the recorded time of a restart of either", async () => {
-    const scene = new NetworkScene({ quorum: 2 });
+    const scene = new ModelCores({ quorum: 2 });
     const [a, b] = await scene.startPair();
     for (const core of [b, a]) {
       core.stop();
@@ -149,7 +149,7 @@ describe("the peer tables of the fake network", () => {
   });
 
   it("remember an address that /connect named, though nobody was there, and try it ever more rarely", async () => {
-    const scene = new NetworkScene({ quorum: 2 });
+    const scene = new ModelCores({ quorum: 2 });
     const a = scene.start();
     scene.network.connect(a, dead);
     const tries: number[] = [];
@@ -162,7 +162,7 @@ describe("the peer tables of the fake network", () => {
   });
 
   it("know a peer by its address: where it has moved to, nobody finds it", async () => {
-    const scene = new NetworkScene({ quorum: 2 });
+    const scene = new ModelCores({ quorum: 2 });
     const [a, b] = await scene.startPair();
     b.stop();
     scene.network.forget(b);
@@ -179,7 +179,7 @@ describe("the peer tables of the fake network", () => {
   });
 
   it("of both must be emptied for two to lose each other for good", async () => {
-    const scene = new NetworkScene({ quorum: 2 });
+    const scene = new ModelCores({ quorum: 2 });
     const [a, b] = await scene.startPair();
     for (const core of [a, b]) scene.network.forget(core);
     a.start();
@@ -191,7 +191,7 @@ describe("the peer tables of the fake network", () => {
 describe("troubles of the fake network", () => {
   /** b_network, after_drop: back within 3 s. */
   it("let a dropped peer come back within a tick or two, and a banned one stay away", async () => {
-    const scene = new NetworkScene({ quorum: 2 });
+    const scene = new ModelCores({ quorum: 2 });
     const [a, b] = await scene.startPair();
     scene.network.disconnect(a, b);
     assert.deepEqual(scene.peersOf(b), none);
@@ -202,7 +202,7 @@ describe("troubles of the fake network", () => {
   });
 
   it("keep a Core that is cut off from its peers until it is healed", async () => {
-    const scene = new NetworkScene({ quorum: 2 });
+    const scene = new ModelCores({ quorum: 2 });
     const [a, b] = await scene.startPair();
     scene.network.cut(b);
     await scene.clock.advance(20_000);
@@ -214,7 +214,7 @@ describe("troubles of the fake network", () => {
   it("are the same every time", async () => {
     const histories = await Promise.all(
       [1, 2].map(async () => {
-        const scene = new NetworkScene({ quorum: 2 });
+        const scene = new ModelCores({ quorum: 2 });
         const cores = scene.startMany(9);
         for (const core of cores) for (const other of cores) scene.network.connect(core, other.address);
         const history: string[] = [];

@@ -4,7 +4,7 @@ import { readInfo } from "../../../../agent/core/readInfo.ts";
 import { readPeers } from "../../../../agent/core/readPeers.ts";
 import type { CoreModel } from "../../../../testkit/core/fake/CoreModel.ts";
 import { ModelCoreApi } from "../../../../testkit/core/fake/ModelCoreApi.ts";
-import { NetworkScene } from "../../../../testkit/core/fake/NetworkScene.ts";
+import { ModelCores } from "../../../../testkit/core/fake/ModelCores.ts";
 
 const { signal } = new AbortController();
 
@@ -26,7 +26,7 @@ async function assertSame(core: CoreModel): Promise<void> {
 }
 
 it("returns the same data that the agent parses from text, throughout a network's life", async () => {
-  const scene = new NetworkScene({ quorum: 2 });
+  const scene = new ModelCores({ quorum: 2 });
   const cores = scene.startMany(4);
   const other = scene.start({ passphrase: "another", version: "19.0.1" });
   const [first, second, third, fourth] = cores as [CoreModel, CoreModel, CoreModel, CoreModel];
@@ -49,7 +49,7 @@ it("returns the same data that the agent parses from text, throughout a network'
 });
 
 it("records the same of a request, whichever way it is answered", async () => {
-  const scene = new NetworkScene({ quorum: 2 });
+  const scene = new ModelCores({ quorum: 2 });
   const [a] = await scene.startPair();
   await new ModelCoreApi(a).info(signal);
   a.answer("GET", "/info");

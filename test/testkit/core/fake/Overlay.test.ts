@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import type { CoreModelOptions } from "../../../../testkit/core/fake/CoreModel.ts";
-import { NetworkScene } from "../../../../testkit/core/fake/NetworkScene.ts";
+import { ModelCores } from "../../../../testkit/core/fake/ModelCores.ts";
 import { PublicPeers } from "../../../../testkit/core/fake/PublicPeers.ts";
 
 /** A Core c1 whose outbound slots are full of public peers, and a Core c2 that it does not know. */
 async function startCrowded(differing: Partial<CoreModelOptions> = {}, quorum = 0) {
-  const scene = new NetworkScene({ quorum });
+  const scene = new ModelCores({ quorum });
   const { clock, network } = scene;
   const crowd = new PublicPeers({ clock, network, passphrase: "p" });
   const a = scene.start({ knownPeers: crowd.start(12), outboundSlots: 3, ...differing });
@@ -99,7 +99,7 @@ describe("a fake Core among public peers", () => {
 
 describe("a fake Core whose peer vanished", () => {
   async function startReturned() {
-    const scene = new NetworkScene({ quorum: 2 });
+    const scene = new ModelCores({ quorum: 2 });
     const [a, b] = await scene.startPair();
     scene.network.vanish(b);
     scene.network.move(b, "10.0.9.9:11625");
@@ -133,7 +133,7 @@ describe("a fake Core whose peer vanished", () => {
   });
 
   it("refuses a second running Core with the key of a peer", async () => {
-    const scene = new NetworkScene({ quorum: 2 });
+    const scene = new ModelCores({ quorum: 2 });
     const [a] = await scene.startPair();
     const twin = scene.start({ key: "c2" });
     scene.network.connect(twin, a.address);

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import type { CoreModel } from "../../../../testkit/core/fake/CoreModel.ts";
-import { NetworkScene } from "../../../../testkit/core/fake/NetworkScene.ts";
+import { ModelCores } from "../../../../testkit/core/fake/ModelCores.ts";
 
 const only = (...members: string[]) => ({ quorumSet: { threshold: members.length, members } });
 
@@ -24,7 +24,7 @@ function brought(core: CoreModel) {
 
 /** A validator that needs `outside`, and Cores that are connected to `outside`. */
 async function startOutside() {
-  const scene = new NetworkScene();
+  const scene = new ModelCores();
   const outside = scene.start({ name: "outside", ...only("outside") });
   const relay = scene.start({ name: "relay", passive: true, ...only("outside") });
   const idle = scene.start({ name: "idle", passive: true, ...only("nobody") });
@@ -50,7 +50,7 @@ describe("a fake Core with a quorum set of its own", () => {
   });
 
   it("stops when a member lacks a quorum of its own", async () => {
-    const scene = new NetworkScene();
+    const scene = new ModelCores();
     const own = scene.start(only("c1", "c2"));
     scene.chain([own, scene.start(only("c2", "c3"))]);
     await scene.clock.advance(20_000);

@@ -3,7 +3,7 @@ import { afterEach, describe, it } from "node:test";
 import type { CoreVersion } from "../../../../testkit/core/fake/CoreVersion.ts";
 import { type Exchange, readRecording } from "../../../../testkit/core/fake/Recording.ts";
 import { type InfoBody, replays } from "../../../../testkit/core/fake/replays.ts";
-import { ReplayScene } from "../../../../testkit/core/fake/ReplayScene.ts";
+import { ReplayedNetwork } from "../../../../testkit/core/fake/ReplayedNetwork.ts";
 
 /** Recorded answers that the fake does not give, because the product never asks for them. */
 const notModelled: readonly (readonly [RegExp, string])[] = [
@@ -30,9 +30,9 @@ function quorumOf({ body = "" }: Exchange): number {
 for (const version of ["19.0.1", "27.1.0"] satisfies readonly CoreVersion[])
   describe(`the fake Core against the recording of ${version}`, () => {
     const recording = readRecording(version);
-    const scenes: ReplayScene[] = [];
-    const open = (quorum: number): ReplayScene => {
-      const scene = new ReplayScene(version, quorum);
+    const scenes: ReplayedNetwork[] = [];
+    const open = (quorum: number): ReplayedNetwork => {
+      const scene = new ReplayedNetwork(version, quorum);
       scenes.push(scene);
       return scene;
     };

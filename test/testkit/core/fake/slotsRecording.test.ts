@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
 import type { CoreModel } from "../../../../testkit/core/fake/CoreModel.ts";
-import { NetworkScene } from "../../../../testkit/core/fake/NetworkScene.ts";
+import { ModelCores } from "../../../../testkit/core/fake/ModelCores.ts";
 import { PublicPeers } from "../../../../testkit/core/fake/PublicPeers.ts";
 import recording from "../../../../testkit/core/fake/recordings/stellar-core-27.1.0-slots.json" with { type: "json" };
 
@@ -28,7 +28,7 @@ function gist(body: string, keys: Keys, addresses: Readonly<Record<string, strin
 }
 
 it("the fake Core answers as a real one did with full slots, after a drop, and beside a dead socket", async () => {
-  const scene = new NetworkScene({ quorum: 2 });
+  const scene = new ModelCores({ quorum: 2 });
   const { clock, network } = scene;
   const crowd = new PublicPeers({ clock, network, passphrase: "p" });
   const settings = { knownPeers: crowd.start(3), outboundSlots: 3 };

@@ -4,7 +4,7 @@ import type { Peer } from "../../../../lib/contract/Peer.ts";
 import { ApiError } from "../../../../lib/kube/ApiError.ts";
 import type { KubeApi } from "../../../../lib/kube/KubeApi.ts";
 import { makePeer } from "../../../../testkit/fixtures/makePeer.ts";
-import { LinkedScene, type LinkedSceneCluster } from "../../../../testkit/programs/LinkedScene.ts";
+import { FollowingClusters, type FollowingCluster } from "../../../../testkit/programs/FollowingClusters.ts";
 
 const external = (index: number, differing: Partial<Peer> = {}): Peer => ({
   ...makePeer(index),
@@ -16,9 +16,9 @@ const away = new ApiError({ status: 0, reason: "ConnectionFailed", message: "con
 const unauthorized = new ApiError({ status: 401, reason: "Unauthorized", message: "Unauthorized" });
 
 describe("a linked cluster", () => {
-  let scene: LinkedScene;
-  let east: LinkedSceneCluster;
-  let west: LinkedSceneCluster;
+  let scene: FollowingClusters;
+  let east: FollowingCluster;
+  let west: FollowingCluster;
 
   const first = "east:validators/v000@10.0.0.1:11625";
   const second = "east:validators/v001@10.0.0.2:11625";
@@ -26,7 +26,7 @@ describe("a linked cluster", () => {
   const problem = (): string | undefined => west.status()[0]?.problem;
 
   beforeEach(async () => {
-    scene = new LinkedScene();
+    scene = new FollowingClusters();
     east = scene.cluster("east");
     west = scene.cluster("west");
     await east.publish([external(0)]);
@@ -292,7 +292,7 @@ describe("a linked cluster", () => {
 
 describe("ten linked clusters of twenty validators", () => {
   it("each see the 180 of the others, under names that all of them use", async () => {
-    const scene = new LinkedScene();
+    const scene = new FollowingClusters();
     const names = Array.from({ length: 10 }, (_, index) => `c${index}`);
     const validators = (cluster: number): readonly Peer[] =>
       Array.from({ length: 20 }, (_, index) => {

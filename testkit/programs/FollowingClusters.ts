@@ -57,17 +57,17 @@ class Line extends InterceptedApi {
 }
 
 /** One cluster: its API server, and a provisioner that follows others. */
-export class LinkedSceneCluster {
+export class FollowingCluster {
   readonly name: string;
   readonly #clock: VirtualClock;
-  readonly #scene: LinkedScene;
+  readonly #scene: FollowingClusters;
   readonly line: Line;
   readonly #server: number;
   api: MemoryApi;
   provisioner: RunningProvisioner | undefined;
   #sequence = 0;
 
-  constructor(scene: LinkedScene, name: string, server: number) {
+  constructor(scene: FollowingClusters, name: string, server: number) {
     this.name = name;
     this.#scene = scene;
     this.#clock = scene.clock;
@@ -161,16 +161,16 @@ export class LinkedSceneCluster {
 }
 
 /** Clusters that follow each other, in virtual time. */
-export class LinkedScene {
+export class FollowingClusters {
   readonly clock: VirtualClock;
-  readonly #clusters = new Map<string, LinkedSceneCluster>();
+  readonly #clusters = new Map<string, FollowingCluster>();
 
   constructor(clock = new VirtualClock()) {
     this.clock = clock;
   }
 
-  cluster(name: string): LinkedSceneCluster {
-    const known = this.#clusters.get(name) ?? new LinkedSceneCluster(this, name, this.#clusters.size);
+  cluster(name: string): FollowingCluster {
+    const known = this.#clusters.get(name) ?? new FollowingCluster(this, name, this.#clusters.size);
     this.#clusters.set(name, known);
     return known;
   }

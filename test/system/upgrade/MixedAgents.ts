@@ -10,7 +10,7 @@ import { peersObjects } from "../../../testkit/api/peersObjects.ts";
 import { freePort } from "../../../testkit/network/freePort.ts";
 import { Kubelet, type Pod, type RunningAgent } from "../../../testkit/cluster/Kubelet.ts";
 import type { Plane } from "../../../testkit/cluster/planes.ts";
-import { StagedFakeCore } from "../../../testkit/core/StageCore.ts";
+import { LocalFakeCore } from "../../../testkit/core/LocalCore.ts";
 import type { Build } from "./releases.ts";
 
 export const namespace = "validators";
@@ -31,7 +31,7 @@ export type Name = keyof typeof validators;
 export const everyone = Object.keys(validators) as readonly Name[];
 
 export interface Validator {
-  readonly core: StagedFakeCore;
+  readonly core: LocalFakeCore;
   readonly agent: RunningAgent;
   /** The version of its agent. */
   readonly build: Build;
@@ -39,14 +39,14 @@ export interface Validator {
 
 /**
  * Validators whose agents are of different versions. Stands in for the operator, with a Service for each StellarNode,
- * and the endpoint slice controller. Unlike on a Stage, a new pod gets a new address.
+ * and the endpoint slice controller. Unlike in a LocalCluster, a new pod gets a new address.
  */
-export class MixedFleet {
+export class MixedAgents {
   readonly #plane: Plane;
   readonly #kubelet: Kubelet;
   readonly #network = new FakeNetwork({ quorum: 0 });
   readonly #validators = new Map<Name, Validator>();
-  readonly #cores = new Set<StagedFakeCore>();
+  readonly #cores = new Set<LocalFakeCore>();
   readonly #ending = new AbortController();
   #running: Promise<unknown> | undefined;
   #addresses = 10;
@@ -172,7 +172,7 @@ export class MixedFleet {
     this.#program = join(build.dist, "agent.js");
     // The volume outlives the pod. With an empty database, Core would first catch up from an archive.
     const database = this.#validators.get(name)?.core.model.database;
-    const core = new StagedFakeCore({
+    const core = new LocalFakeCore({
       ...(database && { database }),
       clock: systemClock,
       network: this.#network,

@@ -25,7 +25,7 @@ const passphrase = "Test SDF Network ; September 2015";
  */
 export const needingV2 = { quorumSet: { threshold: 2, members: ["v1", "v2"] } };
 
-export interface ApplierSceneOptions {
+export interface ApplierAmongCoresOptions {
   readonly environment?: Readonly<Record<string, string>>;
   /** Options for the agent's Core. */
   readonly core?: Partial<CoreModelOptions>;
@@ -34,7 +34,7 @@ export interface ApplierSceneOptions {
   /** Milliseconds that a handshake between Cores takes. */
   readonly handshake?: number;
   /** Overrides some of the commands that the agent sends to its Core. */
-  readonly wrap?: (core: CoreApi, scene: ApplierScene) => Partial<CoreApi>;
+  readonly wrap?: (core: CoreApi, scene: ApplierAmongCores) => Partial<CoreApi>;
 }
 
 function altered(core: CoreApi, changes: Partial<CoreApi>): CoreApi {
@@ -46,7 +46,7 @@ function altered(core: CoreApi, changes: Partial<CoreApi>): CoreApi {
  * An applier and its Core, v1, among Cores that run no agent, in virtual time. It selects peers as an agent does, from
  * a view and a mounted list that the test sets.
  */
-export class ApplierScene {
+export class ApplierAmongCores {
   readonly clock = new VirtualClock();
   /** Two connected Cores can close ledgers, so the other Cores need no connections to each other. */
   readonly network: FakeNetwork;
@@ -67,7 +67,7 @@ export class ApplierScene {
   readonly #stop = new AbortController();
   #ended: Promise<unknown> = Promise.resolve();
 
-  constructor({ environment = {}, core = {}, handshake, validators = 4, wrap }: ApplierSceneOptions = {}) {
+  constructor({ environment = {}, core = {}, handshake, validators = 4, wrap }: ApplierAmongCoresOptions = {}) {
     const { clock, log, metrics } = this;
     this.network = new FakeNetwork({ quorum: 2, ...(handshake !== undefined && { handshake }) });
     this.peers = Array.from({ length: validators }, (_, index) => makeValidator(index + 1));

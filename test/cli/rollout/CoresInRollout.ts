@@ -32,7 +32,7 @@ interface SceneOptions {
 }
 
 /** Fake Cores in the pods of a RolloutCluster, in virtual time. An agent connects its Core to all others. */
-export class RolloutScene implements Containers {
+export class CoresInRollout implements Containers {
   readonly clock = new VirtualClock();
   readonly cluster = new RolloutCluster(this.clock, this);
   readonly network: FakeNetwork;
@@ -53,8 +53,8 @@ export class RolloutScene implements Containers {
   static async open(
     letters: string,
     { bare = false, connected = true, omits, schedule, threshold, ...workload }: SceneOptions = {},
-  ): Promise<RolloutScene> {
-    const scene = new RolloutScene(threshold);
+  ): Promise<CoresInRollout> {
+    const scene = new CoresInRollout(threshold);
     await scene.cluster.install();
     scene.cluster.injects = !bare;
     scene.cluster.omits = omits;

@@ -4,7 +4,7 @@ import { names } from "../../../lib/contract/names.ts";
 import { secretToken } from "../attacks/secretToken.ts";
 import { PatientApi } from "../../../testkit/api/PatientApi.ts";
 import type { RunningControlPlane } from "../../../testkit/api/control-plane/startControlPlane.ts";
-import { LinkedStage, type LinkedStageOptions } from "../../../testkit/cluster/LinkedStage.ts";
+import { LinkedLocalCluster, type LinkedLocalClusterOptions } from "../../../testkit/cluster/LinkedLocalCluster.ts";
 import { RealPlane } from "../../../testkit/cluster/planes.ts";
 import { TcpProxy } from "../../../testkit/network/TcpProxy.ts";
 import { eventually, patience } from "../../../testkit/time/eventually.ts";
@@ -20,17 +20,17 @@ interface SiteOptions {
 }
 
 /** A linked cluster with a real API server. */
-export class LinkedSite extends LinkedStage {
+export class LinkedRealCluster extends LinkedLocalCluster {
   readonly #running: RunningControlPlane;
 
-  private constructor(running: RunningControlPlane, options: LinkedStageOptions) {
+  private constructor(running: RunningControlPlane, options: LinkedLocalClusterOptions) {
     super(options);
     this.#running = running;
   }
 
-  static async start(options: SiteOptions): Promise<LinkedSite> {
+  static async start(options: SiteOptions): Promise<LinkedRealCluster> {
     const { cores, directory, linkedClusters, name, running } = options;
-    const site = new LinkedSite(running, {
+    const site = new LinkedRealCluster(running, {
       name,
       way: await TcpProxy.open(running.url),
       plane: new RealPlane(running, {

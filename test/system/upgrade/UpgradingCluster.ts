@@ -19,7 +19,7 @@ import { eventually, longPatience } from "../../../testkit/time/eventually.ts";
 import { peersObjects } from "../../../testkit/api/peersObjects.ts";
 import { RealPlane } from "../../../testkit/cluster/planes.ts";
 import { Installation, release } from "./Installation.ts";
-import { everyone, MixedFleet, namespace, validators } from "./MixedFleet.ts";
+import { everyone, MixedAgents, namespace, validators } from "./MixedAgents.ts";
 
 /** Retries an assertion, with pauses that leave the processor to the programs under test. */
 export async function holds(what: string, assertion: () => Promise<void>): Promise<void> {
@@ -33,11 +33,11 @@ export async function holds(what: string, assertion: () => Promise<void>): Promi
 }
 
 /** An installation and its validators on an API server of their own. */
-export class UpgradeScene {
+export class UpgradingCluster {
   readonly control: ControlPlane;
   readonly plane: RealPlane;
   readonly installation: Installation;
-  readonly fleet: MixedFleet;
+  readonly fleet: MixedAgents;
   readonly #test: TestContext;
 
   private constructor(test: TestContext, control: ControlPlane, directory: string) {
@@ -45,14 +45,14 @@ export class UpgradeScene {
     this.control = control;
     this.plane = new RealPlane(control);
     this.installation = new Installation(control, this.plane, directory);
-    this.fleet = new MixedFleet(this.plane, directory);
+    this.fleet = new MixedAgents(this.plane, directory);
   }
 
-  static async play(test: TestContext, scenario: (scene: UpgradeScene) => Promise<void>): Promise<void> {
+  static async play(test: TestContext, scenario: (scene: UpgradingCluster) => Promise<void>): Promise<void> {
     const control = await useControlPlane(import.meta.url, { alone: "fresh" });
     if (control.skip) return test.skip(control.skip);
     const directory = await mkdtemp(join(tmpdir(), "upgrade-"));
-    const scene = new UpgradeScene(test, control, directory);
+    const scene = new UpgradingCluster(test, control, directory);
     try {
       await scenario(scene);
     } finally {

@@ -9,7 +9,7 @@ import { makeDocument } from "../../../testkit/fixtures/makeDocument.ts";
 import { ScriptedPeerView } from "../../../testkit/programs/ScriptedPeerView.ts";
 
 /** A selection between a view and a mounted list that the test sets, in virtual time. */
-export class SelectionScene {
+export class ScriptedSelection {
   readonly clock = new VirtualClock();
   readonly log = new RecordedLog();
   readonly view = new ScriptedPeerView(this.clock);

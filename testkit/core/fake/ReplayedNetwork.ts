@@ -22,7 +22,7 @@ export interface RecordedInfo {
 }
 
 /** A small fake network that reproduces the state of a recorded network. */
-export class ReplayScene {
+export class ReplayedNetwork {
   readonly clock = new VirtualClock();
   readonly network: FakeNetwork;
   readonly #version: CoreVersion;

@@ -16,7 +16,7 @@ import { fleetAddress } from "../../../testkit/cluster/ValidatorFleet.ts";
 const validator = (index: number) => makeValidator(index, { ip: fleetAddress(index, 0) });
 
 /** A mounted list that can grow, with a fake Core for the agent and a plain HTTP endpoint for the reloader. */
-export class SwapScene {
+export class GrowingList {
   /** The agent's validator. */
   readonly own: { readonly name: string; readonly ip: string };
   readonly #mount: MountedConfigMap;
@@ -37,7 +37,7 @@ export class SwapScene {
   }
 
   /** Starts with `listed` validators in the list, and `more` that are running but not yet listed. */
-  static async open(directory: string, listed: number, more: number, own = 0): Promise<SwapScene> {
+  static async open(directory: string, listed: number, more: number, own = 0): Promise<GrowingList> {
     // Only a few Cores are connected at first, so two are enough to close ledgers.
     const network = new FakeNetwork({ quorum: 2 });
     const options = (index: number) => ({
@@ -53,7 +53,7 @@ export class SwapScene {
     for (let index = 0; index < listed + more; index += 1)
       if (index !== own) new CoreModel(options(index)).start();
     await core.start();
-    const scene = new SwapScene(directory, core, listed, own);
+    const scene = new GrowingList(directory, core, listed, own);
     scene.#server.listen(0, "127.0.0.1");
     await once(scene.#server, "listening");
     await scene.add(0);

@@ -3,7 +3,7 @@ import { CoreModel, type CoreModelOptions } from "./CoreModel.ts";
 import { FakeNetwork, type FakeNetworkOptions } from "./FakeNetwork.ts";
 
 /** Cores c1, c2 … without HTTP on one network, with a virtual clock. */
-export class NetworkScene {
+export class ModelCores {
   readonly clock = new VirtualClock();
   readonly network: FakeNetwork;
   #count = 0;

@@ -17,7 +17,7 @@ import { AttackedCluster } from "../../../../testkit/cluster/AttackedCluster.ts"
 import { Attacker } from "./Attacker.ts";
 import { type Aims, specialAddresses } from "./drawAttack.ts";
 
-export interface AttackSceneOptions {
+export interface AttackedValidatorsOptions {
   readonly control: ControlPlane;
   readonly seed: number;
   /** Minimum and maximum delay between an attacker's requests, in milliseconds. */
@@ -36,7 +36,7 @@ const [claimable, forbidden] = ["10.66.0.", "10.77.0."];
  * namespace who may write pods, StellarNodes and even EndpointSlices, a tenant in a namespace that is not enabled, the
  * bearer of a token that is not bound to a pod, and two compromised validator pods.
  */
-export class AttackScene {
+export class AttackedValidators {
   readonly attackers: readonly Attacker[];
   readonly #cluster: AttackedCluster;
   readonly #tenants: string;
@@ -63,7 +63,7 @@ export class AttackScene {
     this.attackers = scene.attackers;
   }
 
-  static async open(options: AttackSceneOptions): Promise<AttackScene> {
+  static async open(options: AttackedValidatorsOptions): Promise<AttackedValidators> {
     const { control } = options;
     const cluster = await AttackedCluster.install(control);
     const tenants = await cluster.chart.enableNamespace("tenants");
@@ -83,7 +83,7 @@ export class AttackScene {
       }),
     );
     const attackers = await openAttackers({ cluster, tenants, closed, agents, fleet }, options);
-    return new AttackScene({ cluster, tenants, network, cores, agents, fleet, attackers });
+    return new AttackedValidators({ cluster, tenants, network, cores, agents, fleet, attackers });
   }
 
   /** Returns the remaining problems, if any. Call it while no attack is in progress. */
@@ -213,7 +213,7 @@ interface Ground {
 
 async function openAttackers(
   { cluster, tenants, closed, agents, fleet }: Ground,
-  { longestLease, pause, seed, control }: AttackSceneOptions,
+  { longestLease, pause, seed, control }: AttackedValidatorsOptions,
 ): Promise<readonly Attacker[]> {
   const random = new SeededRandom(seed);
   const { fullname, peers, validators } = cluster.chart;

@@ -10,7 +10,7 @@ import { makeValidator } from "../../../testkit/fixtures/makeValidator.ts";
 
 const passphrase = "Test SDF Network ; September 2015";
 
-export interface ConnectingSceneOptions {
+export interface AgentWithFakeCoreOptions {
   /** The scene owns this client and closes it. */
   readonly api: RunningAgentOptions["api"];
   /** The validators' namespace. Defaults to `validators`. */
@@ -22,7 +22,7 @@ export interface ConnectingSceneOptions {
 }
 
 /** A whole agent in real time, with a mounted directory and a fake Core behind HTTP, among other validators. */
-export class ConnectingScene {
+export class AgentWithFakeCore {
   readonly #directory: MountedDirectory;
   readonly #core: FakeCore;
   readonly #agent: RunningAgent;
@@ -38,7 +38,7 @@ export class ConnectingScene {
     namespace = "validators",
     selector,
     validators,
-  }: ConnectingSceneOptions): Promise<ConnectingScene> {
+  }: AgentWithFakeCoreOptions): Promise<AgentWithFakeCore> {
     // Few Cores are connected at first, so two are enough to close ledgers.
     const network = new FakeNetwork({ quorum: 2 });
     const make = (index: number) => ({
@@ -65,7 +65,7 @@ export class ConnectingScene {
     };
     const identity = `${namespace}/v1-0/c0ffee`;
     const agent = new RunningAgent({ api, identity, peers: "stellar-system", environment });
-    return new ConnectingScene(directory, core, agent);
+    return new AgentWithFakeCore(directory, core, agent);
   }
 
   /** The kubelet mounts the list of the first `count` validators. */

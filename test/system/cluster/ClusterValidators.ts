@@ -28,7 +28,7 @@ export interface Spread {
 }
 
 /** A run's validators and their agents' status. */
-export class Fleet {
+export class ClusterValidators {
   readonly #cluster: Cluster;
   readonly #core: ValidatorCore;
 

@@ -68,7 +68,7 @@ const isBehind = 0.3;
 const lateness = [10_000, 90_000] as const;
 
 /** A whole fleet in one process. Owns, starts and stops its components. */
-export class World {
+export class Simulation {
   readonly random: SeededRandom;
   readonly time: SimulatedTime;
   readonly clock: ProcessClock;
@@ -349,8 +349,8 @@ export class World {
 }
 
 /** Draws a fault for a running pod; undefined if no pod is running. */
-export function faultOfPod(draw: (world: World, pod: ValidatorPod, name: string) => Fault) {
-  return (world: World): Fault | undefined => {
+export function faultOfPod(draw: (world: Simulation, pod: ValidatorPod, name: string) => Fault) {
+  return (world: Simulation): Fault | undefined => {
     const running = world.cluster.running();
     if (running.length === 0) return undefined;
     const { pod, validator } = world.random.pick(running);

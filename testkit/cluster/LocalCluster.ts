@@ -15,7 +15,7 @@ import { type LocalNode, type LocalPod, nodePeriod } from "./LocalNode.ts";
 import type { LogLine } from "../process/ManagedProcess.ts";
 import { Operator, type PodPlace, type WorkloadKind } from "./Operator.ts";
 import type { Plane } from "./planes.ts";
-import type { StageCore, StageCores } from "../core/StageCore.ts";
+import type { LocalCore, LocalCores } from "../core/LocalCore.ts";
 import { TcpProxy } from "../network/TcpProxy.ts";
 import { WebhookReplica } from "../programs/WebhookReplica.ts";
 
@@ -31,9 +31,9 @@ interface Lease extends KubeObject {
   readonly spec: { readonly holderIdentity?: string; readonly leaseTransitions?: number };
 }
 
-export interface StageOptions<Core extends StageCore> {
+export interface LocalClusterOptions<Core extends LocalCore> {
   readonly plane: Plane;
-  readonly cores: StageCores<Core>;
+  readonly cores: LocalCores<Core>;
   /** The validators' namespace. */
   readonly namespace: string;
   /** Labels for that namespace, in addition to the label that enables it. */
@@ -53,7 +53,7 @@ export interface StageOptions<Core extends StageCore> {
  * The whole system on one machine. The webhook and the agents run as real processes against a control plane, with
  * stand-ins for the operator, the endpoint slice controller and the kubelet. Core can be fake or real.
  */
-export class Stage<Core extends StageCore = StageCore> {
+export class LocalCluster<Core extends LocalCore = LocalCore> {
   readonly plane: Plane;
   readonly namespace: string;
   readonly kubelet: Kubelet;
@@ -62,14 +62,14 @@ export class Stage<Core extends StageCore = StageCore> {
   readonly cores = new Map<string, Core>();
   /** The connection of each agent, and of each replica of the webhook, to the API server, by pod. */
   readonly lines = new Map<string, TcpProxy>();
-  readonly #options: StageOptions<Core>;
+  readonly #options: LocalClusterOptions<Core>;
   readonly #ending = new AbortController();
   readonly #loops: Promise<unknown>[] = [];
   /** By pod: whether its Core is to run, and the last start or stop. */
   readonly #running = new Map<string, { readonly isWanted: boolean; readonly done: Promise<void> }>();
   #balancer: Balancer | undefined;
 
-  protected constructor(options: StageOptions<Core>) {
+  protected constructor(options: LocalClusterOptions<Core>) {
     const { directory, dist, namespace, onLine, plane } = options;
     this.#options = options;
     this.plane = plane;
@@ -89,8 +89,8 @@ export class Stage<Core extends StageCore = StageCore> {
   }
 
   /** Installs the chart, starts the webhook, and resolves once it can be called. */
-  static async open<Core extends StageCore>(options: StageOptions<Core>): Promise<Stage<Core>> {
-    const stage = new Stage(options);
+  static async open<Core extends LocalCore>(options: LocalClusterOptions<Core>): Promise<LocalCluster<Core>> {
+    const stage = new LocalCluster(options);
     await stage.start();
     return stage;
   }

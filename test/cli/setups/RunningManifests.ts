@@ -49,7 +49,7 @@ const noFiles = { read: () => Promise.resolve(undefined), watch: () => ({ close:
  * stand-ins for Kubernetes' controllers. Each Core also has a peer outside the cluster, so it looks healthy even if it
  * finds no validator. In that case, only the command line shows the problem.
  */
-export class RunningSetup {
+export class RunningManifests {
   readonly #site: Site;
   #created = 0;
   #settings: WebhookSettings;

@@ -10,7 +10,7 @@ interface Target {
 }
 
 /** Scrapes programs in virtual time, and lets `promtool test rules` judge the chart's alerts by that recording. */
-export class AlertScene {
+export class ScrapedPrograms {
   readonly clock = new VirtualClock();
   /** The pods that are up, by name. */
   readonly pods = new Map<string, Target>();

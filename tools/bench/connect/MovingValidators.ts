@@ -42,7 +42,7 @@ export interface Connected {
 }
 
 /** The fleet; the validators that move have Cores and no agents, so that no agent's start is counted. */
-export class ConnectScene {
+export class MovingValidators {
   readonly #server: BenchServer;
   readonly #directory: string;
   readonly #network = new FakeNetwork();

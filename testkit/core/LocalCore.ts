@@ -18,8 +18,8 @@ export interface CoreRequest {
   readonly complaint?: string;
 }
 
-/** A validator's fake or real Core on a Stage. */
-export interface StageCore {
+/** A validator's fake or real Core in a LocalCluster. */
+export interface LocalCore {
   /** `ip:port` for peers. */
   readonly address: string;
   /** The admin HTTP port on 127.0.0.1. */
@@ -33,13 +33,13 @@ export interface StageCore {
 }
 
 /** Makes the Cores of one network. */
-export interface StageCores<Core extends StageCore> {
+export interface LocalCores<Core extends LocalCore> {
   /** Creates and starts a Core for this pod. */
   make(pod: string): Promise<Core>;
 }
 
-/** A fake Core on a Stage. */
-export class StagedFakeCore extends FakeCore implements StageCore {
+/** A fake Core in a LocalCluster. */
+export class LocalFakeCore extends FakeCore implements LocalCore {
   readonly #options: FakeCoreOptions;
 
   constructor(options: FakeCoreOptions) {
@@ -61,7 +61,7 @@ export class StagedFakeCore extends FakeCore implements StageCore {
 }
 
 /** Fake Cores on one fake network, each with its own address, on which nothing listens. */
-export class FakeCores implements StageCores<StagedFakeCore> {
+export class FakeCores implements LocalCores<LocalFakeCore> {
   readonly #network = new FakeNetwork({ quorum: majority });
   readonly #passphrase: string;
   #addresses = 0;
@@ -70,9 +70,9 @@ export class FakeCores implements StageCores<StagedFakeCore> {
     this.#passphrase = passphrase;
   }
 
-  async make(pod: string): Promise<StagedFakeCore> {
+  async make(pod: string): Promise<LocalFakeCore> {
     this.#addresses += 1;
-    const core = new StagedFakeCore({
+    const core = new LocalFakeCore({
       clock: systemClock,
       network: this.#network,
       name: pod,

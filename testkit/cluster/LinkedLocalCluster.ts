@@ -5,11 +5,11 @@ import type { KubeObject } from "../../lib/kube/KubeObject.ts";
 import { runCommandLine } from "../../cli/runCommandLine.ts";
 import { RecordedTerminal } from "../programs/RecordedTerminal.ts";
 import { applyLink } from "./applyLink.ts";
-import { Stage, type StageOptions } from "./Stage.ts";
-import type { StageCore } from "../core/StageCore.ts";
+import { LocalCluster, type LocalClusterOptions } from "./LocalCluster.ts";
+import type { LocalCore } from "../core/LocalCore.ts";
 import { TcpProxy } from "../network/TcpProxy.ts";
 
-export interface LinkedStageOptions extends StageOptions<StageCore> {
+export interface LinkedLocalClusterOptions extends LocalClusterOptions<LocalCore> {
   /** The cluster's name. */
   readonly name: string;
   /** Other clusters reach its API server through this proxy. */
@@ -17,19 +17,19 @@ export interface LinkedStageOptions extends StageOptions<StageCore> {
 }
 
 /** One of several clusters that follow each other's lists. */
-export class LinkedStage extends Stage {
+export class LinkedLocalCluster extends LocalCluster {
   readonly name: string;
   readonly way: TcpProxy;
 
-  protected constructor(options: LinkedStageOptions) {
+  protected constructor(options: LinkedLocalClusterOptions) {
     super(options);
     this.name = options.name;
     this.way = options.way;
   }
 
   /** Starts it with an enabled namespace. */
-  static async begin(options: Omit<LinkedStageOptions, "way">): Promise<LinkedStage> {
-    const stage = new LinkedStage({ ...options, way: await TcpProxy.open(options.plane.url) });
+  static async begin(options: Omit<LinkedLocalClusterOptions, "way">): Promise<LinkedLocalCluster> {
+    const stage = new LinkedLocalCluster({ ...options, way: await TcpProxy.open(options.plane.url) });
     await stage.start();
     await stage.labelNamespace();
     return stage;
@@ -63,7 +63,7 @@ export class LinkedStage extends Stage {
     return terminal.output;
   }
 
-  async follow(other: LinkedStage, options: readonly string[] = []): Promise<void> {
+  async follow(other: LinkedLocalCluster, options: readonly string[] = []): Promise<void> {
     await applyLink(this.api, await other.link(this.name, options));
   }
 
@@ -89,7 +89,7 @@ export class LinkedStage extends Stage {
 }
 
 /** True when each of these Cores, which are in different clusters, is connected with all others. */
-export async function areConnected(cores: readonly StageCore[]): Promise<boolean> {
+export async function areConnected(cores: readonly LocalCore[]): Promise<boolean> {
   const connected = await Promise.all(cores.map((core) => core.connected()));
   return cores.every((core, index) =>
     cores.every((other) => other === core || connected[index]?.includes(other.address)),

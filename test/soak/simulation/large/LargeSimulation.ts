@@ -20,7 +20,7 @@ const ignore = (): void => undefined;
 const weather = { ...fairWeather, latency: 0 };
 
 /** One network of many validators, each with an agent, on which nothing goes wrong except that pods restart. */
-export class LargeWorld {
+export class LargeSimulation {
   readonly time: SimulatedTime;
   readonly cluster: SimulatedCluster;
   readonly #random: SeededRandom;

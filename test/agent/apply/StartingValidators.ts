@@ -34,7 +34,7 @@ export interface PodStart {
   readonly listedAfter: number;
 }
 
-export interface StartingFleetOptions {
+export interface StartingValidatorsOptions {
   readonly pods: readonly PodStart[];
   /** The ledger that all start with; 1 for a new network. */
   readonly ledger: number;
@@ -47,18 +47,18 @@ export interface StartingFleetOptions {
  * Validators that all start with empty peer tables at addresses that no Core knows, each with the product's applier, in
  * simulated time. Discovery and publishing are replaced by a list that grows with each start.
  */
-export class StartingFleet {
+export class StartingValidators {
   readonly time: SimulatedTime;
   readonly cores: readonly CoreModel[];
   readonly network: FakeNetwork;
   readonly #clock: ProcessClock;
   readonly #random: SeededRandom;
-  readonly #options: StartingFleetOptions;
+  readonly #options: StartingValidatorsOptions;
   readonly #ending = new AbortController();
   readonly #appliers: Applier[] = [];
   #listed: Peer[] = [];
 
-  constructor(options: StartingFleetOptions) {
+  constructor(options: StartingValidatorsOptions) {
     const random = new SeededRandom(options.seed);
     this.#options = options;
     this.#random = random;

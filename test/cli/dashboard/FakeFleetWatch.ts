@@ -2,7 +2,7 @@ import type { FleetWatcher } from "../../../cli/dashboard/FleetWatch.ts";
 import type { Fleet, Outage } from "../../../cli/page/Fleet.ts";
 
 /** A fake FleetWatch that serves the fleets that a test provides. */
-export class StagedFleets {
+export class FakeFleetWatch {
   readonly watchers = new Set<FleetWatcher>();
   #fleet: Fleet;
 
