@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { after, before, describe, test } from "node:test";
+import { after, before, describe, it } from "node:test";
 import { parse } from "yaml";
 import type { Explanation } from "../../cli/explain/renderExplanation.ts";
 import { readerObjects, tokenSecret } from "../../cli/link/linkReader.ts";
@@ -58,7 +58,7 @@ after(async () => {
 });
 
 describe("against an API server", () => {
-  test("explain says why a pod has no agent", async () => {
+  it("explain says why a pod has no agent", async () => {
     const { code, output, remarks } = await run(["explain", "pod/core-0", "-n", "validators", "-o", "json"]);
     assert.deepEqual([code, remarks], [0, ""]);
     const { verdict, findings } = JSON.parse(output) as Explanation;
@@ -66,7 +66,7 @@ describe("against an API server", () => {
     assert.ok(findings.some(({ code }) => code === "webhook-not-ready"));
   });
 
-  test("status of one namespace says nothing of the validators of another", async () => {
+  it("status of one namespace says nothing of the validators of another", async () => {
     const node = { apiVersion: "stellar.org/v1alpha1", kind: "StellarNode" };
     await api.create(namespaceObject("team-b"), { signal });
     const metadata = { namespace: "team-b", name: "gamma" };
@@ -78,7 +78,7 @@ describe("against an API server", () => {
     await api.delete({ apiVersion: "v1", kind: "Namespace", name: "team-b" }, { signal });
   });
 
-  test("explain -f says it of manifests, in their own namespaces or the one given", async () => {
+  it("explain -f says it of manifests, in their own namespaces or the one given", async () => {
     const pod = `kind: Pod\napiVersion: v1\nmetadata: {name: a, labels: {${labels.nodeType}: Validator}}\nspec: {containers: [{name: core}]}\n`;
     const nowhere = pod.replace("name: a", "name: b, namespace: nowhere");
     const text = `${pod}---\n${nowhere}`;
@@ -94,7 +94,7 @@ describe("against an API server", () => {
     );
   });
 
-  test("explain -f goes by the file's own namespaces, and knows the pods of StellarNodes", async () => {
+  it("explain -f goes by the file's own namespaces, and knows the pods of StellarNodes", async () => {
     const namespace = `kind: Namespace\napiVersion: v1\nmetadata: {name: new, labels: {${labels.injection}: enabled}}\n`;
     const node = (nodeType: string) =>
       `kind: StellarNode\napiVersion: stellar.org/v1alpha1\nmetadata: {name: ${nodeType.toLowerCase()}, namespace: new}\nspec: {nodeType: ${nodeType}}\n`;
@@ -115,7 +115,7 @@ describe("against an API server", () => {
     );
   });
 
-  test("explain understands NAMESPACE/POD, as status prints it", async () => {
+  it("explain understands NAMESPACE/POD, as status prints it", async () => {
     const { code, output } = await run(["explain", "validators/core-0"]);
     assert.equal(code, 0);
     assert.match(output, /^Pod validators\/core-0: not injected/);
@@ -123,7 +123,7 @@ describe("against an API server", () => {
     assert.match(remarks, /validators\/core-0 is in namespace validators, but -n specifies other/);
   });
 
-  test("link prints a Secret for the other cluster, and says which validators can be reached from there", async () => {
+  it("link prints a Secret for the other cluster, and says which validators can be reached from there", async () => {
     const options = ["link", "--name", "east", "--expires", "24h"];
     const { code, output, remarks } = await run([...options, "--to", "peers"]);
     assert.equal(code, 0, remarks);
@@ -142,7 +142,7 @@ describe("against an API server", () => {
     assert.match(all.output, /server: https:\/\/east\.example:6443/);
   });
 
-  test("link creates no account if --expires is invalid", async () => {
+  it("link creates no account if --expires is invalid", async () => {
     assert.equal((await run(["link", "--name", "east", "--for", "typo", "--expires", "5s"])).code, 2);
     const account = { apiVersion: "v1", kind: "ServiceAccount", namespace: "stellar-system" };
     assert.equal(api.find({ ...account, name: "stellar-peers-reader-typo" }), undefined);
@@ -157,7 +157,7 @@ describe("against an API server", () => {
       )
       .map(({ kind }) => kind);
 
-  test("link says what it creates, and takes --server without a scheme", async () => {
+  it("link says what it creates, and takes --server without a scheme", async () => {
     const { code, output, remarks } = await linkFor(
       "new",
       "--expires",
@@ -172,7 +172,7 @@ describe("against an API server", () => {
     assert.match(output, /server: https:\/\/east\.example:6443\n/);
   });
 
-  test("link refuses what the other cluster could not use, before it creates anything", async () => {
+  it("link refuses what the other cluster could not use, before it creates anything", async () => {
     for (const [option, value] of [
       ["--server", "http://east.example"],
       ["--server", ""],
@@ -187,7 +187,7 @@ describe("against an API server", () => {
     }
   });
 
-  test("link --dry-run creates nothing, and prints nothing that a pipe could apply", async () => {
+  it("link --dry-run creates nothing, and prints nothing that a pipe could apply", async () => {
     const { code, output, remarks } = await linkFor("dry", "--dry-run");
     assert.deepEqual([code, output, readerKinds("dry")], [0, "", []]);
     assert.deepEqual(remarks.match(/^would \w+ \w+/gm), [
@@ -199,7 +199,7 @@ describe("against an API server", () => {
     ]);
   });
 
-  test("link --expires says how to revoke an earlier permanent token", async () => {
+  it("link --expires says how to revoke an earlier permanent token", async () => {
     await api.create(
       tokenSecret({ namespace: "stellar-system", name: "stellar-peers-reader-old", configMap: "" }),
       { signal },
@@ -211,7 +211,7 @@ describe("against an API server", () => {
     );
   });
 
-  test("link that fails deletes what it created, and nothing else", async (t) => {
+  it("link that fails deletes what it created, and nothing else", async (t) => {
     const [account] = readerObjects({
       namespace: "stellar-system",
       name: "stellar-peers-reader-half",
@@ -226,7 +226,7 @@ describe("against an API server", () => {
     assert.match(remarks, /^deleted RoleBinding .*\ndeleted Role .*\nerror: .*no tokens/m);
   });
 
-  test("link says which validators an empty list lacks", async () => {
+  it("link says which validators an empty list lacks", async () => {
     const list = peersConfigMap("stellar-system");
     await api.update({ ...list, data: { ...list.data, "peers.json": "[]" } }, { signal });
     const { remarks } = await run(["link", "--name", "east", "--expires", "24h"]);
@@ -235,14 +235,14 @@ describe("against an API server", () => {
     assert.doesNotMatch(remarks, /0 of 0/);
   });
 
-  test("link warns if the API server shortens the token's lifetime", async () => {
+  it("link warns if the API server shortens the token's lifetime", async () => {
     const { code, remarks } = await run(["link", "--name", "east", "--expires", "720h"]);
     const [, end = ""] = /^warning: the token expires at (\S+), earlier than requested/m.exec(remarks) ?? [];
     const hours = (Date.parse(end) - systemClock.now()) / 3_600_000;
     assert.deepEqual([code, Math.round(hours)], [0, 24], remarks);
   });
 
-  test("link needs a name that the other cluster can use, and a release", async () => {
+  it("link needs a name that the other cluster can use, and a release", async () => {
     assert.match((await run(["link", "--name", "East_1"])).remarks, /give this cluster a name with --name/);
     assert.match(
       (await run(["link", "--name", "east", "-n", "other"])).remarks,
@@ -251,13 +251,13 @@ describe("against an API server", () => {
     assert.match((await run(["link", "--name", "east", "--expires", "5s"])).remarks, /must be 10m or longer/);
   });
 
-  test("explain of a pod that is not there fails", async () => {
+  it("explain of a pod that is not there fails", async () => {
     const { code, output, remarks } = await run(["explain", "nobody"]);
     assert.deepEqual([code, output], [1, ""]);
     assert.match(remarks, /^error: the API server: .*not found; check the name and the namespace\n$/);
   });
 
-  test("status sees the list, its copy, and the pod without an agent", async () => {
+  it("status sees the list, its copy, and the pod without an agent", async () => {
     const { code, output } = await run(["status", "-o", "json"]);
     assert.equal(code, 1, "a problem is worth an exit code");
     const { list, namespaces, webhooks } = JSON.parse(output) as Status;
@@ -268,7 +268,7 @@ describe("against an API server", () => {
     assert.equal(webhooks[0]?.version, "1.2.3");
   });
 
-  test("status does not miss the agent of a pod that has ended", async () => {
+  it("status does not miss the agent of a pod that has ended", async () => {
     const job = { apiVersion: "v1", kind: "Pod", namespace: "validators", name: "job-0" };
     await api.create<KubeObject>(livePod({ name: job.name }), { signal });
     await api.setStatus(job, { phase: "Succeeded" }, { signal });
@@ -277,7 +277,7 @@ describe("against an API server", () => {
     assert.equal((JSON.parse(output) as Status).namespaces[0]?.barePods, 1);
   });
 
-  test("status is shown again and again until it is interrupted, with the last one's exit code", async () => {
+  it("status is shown again and again until it is interrupted, with the last one's exit code", async () => {
     const terminal = new RecordedTerminal("", { KUBECONFIG: join(directory, "kubeconfig") });
     const running = runCommandLine(["status", "--watch", "-o", "json"], terminal);
     await eventually("it was shown", patience, () => terminal.output.endsWith("\n"));
@@ -286,14 +286,14 @@ describe("against an API server", () => {
     assert.deepEqual((JSON.parse(terminal.output) as Status).list?.revision, "3.7");
   });
 
-  test("status --watch that is interrupted during a poll is no failure", async () => {
+  it("status --watch that is interrupted during a poll is no failure", async () => {
     const terminal = new RecordedTerminal("", { KUBECONFIG: join(directory, "kubeconfig") });
     const running = runCommandLine(["status", "--watch"], terminal);
     terminal.interruption.abort();
     assert.deepEqual([await running, terminal.remarks], [0, ""]);
   });
 
-  test("status --watch outlives an error, and shows the time", async () => {
+  it("status --watch outlives an error, and shows the time", async () => {
     const terminal = new RecordedTerminal("", { KUBECONFIG: join(directory, "flaky") });
     const flaky = await MemoryApiServer.start({ api });
     await writeFile(join(directory, "flaky"), flaky.kubeconfig("admin"));
@@ -308,20 +308,20 @@ describe("against an API server", () => {
     assert.equal(await running, 1);
   });
 
-  test("status --watch ends when it can't write the file that was asked for", async () => {
+  it("status --watch ends when it can't write the file that was asked for", async () => {
     const terminal = new RecordedTerminal("", { KUBECONFIG: join(directory, "kubeconfig") });
     const file = join(directory, "missing", "x.svg");
     assert.equal(await runCommandLine(["status", "--watch", "--graph", file], terminal), 1);
     assert.match(terminal.remarks, /can't write .*missing/);
   });
 
-  test("version is that of client, webhook and agents", async () => {
+  it("version is that of client, webhook and agents", async () => {
     const { output } = await run(["version", "-o", "yaml"]);
     assert.equal(output, "client: 0.0.0-source\nwebhooks:\n  stellar-system/spd: 1.2.3\nagents: {}\n");
     assert.match((await run(["version"])).output, /^webhook {2}1\.2\.3 \(stellar-system\/spd\)$/m);
   });
 
-  test("check --wait ends when all is well, or when the time is over", async () => {
+  it("check --wait ends when all is well, or when the time is over", async () => {
     const started = performance.now();
     const { code, output } = await run(["check", "--wait", "1s"]);
     assert.equal(code, 1);
@@ -331,7 +331,7 @@ describe("against an API server", () => {
     assert.equal((await run(["check", "--image", "agent:1"])).code, 2, "only --pre tries an image");
   });
 
-  test("status of one namespace", async () => {
+  it("status of one namespace", async () => {
     const { code, output } = await run(["status", "-n", "stellar-system"]);
     assert.equal(code, 1);
     assert.match(output, /problem namespace-not-enabled/);
@@ -341,7 +341,7 @@ describe("against an API server", () => {
   });
 });
 
-test("a server that can't be reached is a failure that says what to check", async () => {
+it("a server that can't be reached is a failure that says what to check", async () => {
   const kubeconfig = join(directory, "unreachable");
   const gone = await MemoryApiServer.start({ api });
   await writeFile(kubeconfig, gone.kubeconfig("admin"));

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { after, before, describe, test } from "node:test";
+import { after, before, describe, it } from "node:test";
 import { openCluster } from "../../cli/cluster/openCluster.ts";
 import { readPodEvents } from "../../cli/cluster/podEvents.ts";
 import type { Explanation } from "../../cli/explain/renderExplanation.ts";
@@ -72,7 +72,7 @@ describe("the commands on a real API server, with the chart installed", { skip: 
     await control.kubectl(["patch", ...deployment, "-p", JSON.stringify(replicas)]);
   };
 
-  test("from a pod without anything to one that is injected", async () => {
+  it("from a pod without anything to one that is injected", async () => {
     await control.kubectl(["apply", "-f", "-"], pod(namespace, "old"));
     assert.equal((await explain("old")).reason, "namespace-not-enabled");
 
@@ -108,7 +108,7 @@ describe("the commands on a real API server, with the chart installed", { skip: 
     assert.deepEqual([explanation.verdict, explanation.mode], ["injected", "container"]);
   });
 
-  test("explain and inject --from-cluster report a LimitRange that the agent does not fit", async () => {
+  it("explain and inject --from-cluster report a LimitRange that the agent does not fit", async () => {
     const limited = await control.namespace("limited", { team: release, [labels.injection]: "enabled" });
     const spec = { limits: [{ type: "Pod", max: { cpu: "1" } }] };
     const range = { apiVersion: "v1", kind: "LimitRange", metadata: { name: "r", namespace: limited }, spec };
@@ -135,7 +135,7 @@ describe("the commands on a real API server, with the chart installed", { skip: 
     assert.equal(unchanged, manifest);
   });
 
-  test("status finds the release of the namespace, and the namespace among all", async () => {
+  it("status finds the release of the namespace, and the namespace among all", async () => {
     const { webhooks, namespaces, sources } = await status("-n", namespace);
     assert.ok(webhooks.some(({ namespace, name }) => namespace === system && name === release));
     assert.deepEqual(namespaces, [{ name: namespace, copy: "missing", injectedPods: 1, barePods: 1 }]);
@@ -144,7 +144,7 @@ describe("the commands on a real API server, with the chart installed", { skip: 
     assert.ok(all.namespaces.some(({ name, injectedPods }) => name === namespace && injectedPods === 1));
   });
 
-  test("status of a user without rights is unknown, and with the chart's viewer role, as the webhook's pod has it, lacks nothing", async () => {
+  it("status of a user without rights is unknown, and with the chart's viewer role, as the webhook's pod has it, lacks nothing", async () => {
     await control.kubectl(["create", "serviceaccount", "person", "-n", system]);
     const directory = await mkdtemp(join(tmpdir(), "viewer-"));
     const kubeconfig = join(directory, "kubeconfig");
@@ -179,7 +179,7 @@ describe("the commands on a real API server, with the chart installed", { skip: 
     }
   });
 
-  test("status reads the list where the release has it", async () => {
+  it("status reads the list where the release has it", async () => {
     const data = { "peers.json": "[]", "peers.txt": "", peer_count: "0", revision: "1.1" };
     const configMap = (where: string): string =>
       JSON.stringify({

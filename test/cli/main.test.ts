@@ -7,7 +7,7 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
-import { describe, test } from "node:test";
+import { describe, it } from "node:test";
 import { settingsByVariable } from "../../lib/contract/settings/readSettings.ts";
 import manifest from "../../package.json" with { type: "json" };
 import { injectionVariables } from "../../lib/inject/injectionSettings.ts";
@@ -35,13 +35,13 @@ describe("the program", { concurrency: 2 }, () => {
     ["explain", "-h"],
     ["status", "--help"],
   ])
-    test(`${args.join(" ")} explains, and ends with 0`, async () => {
+    it(`${args.join(" ")} explains, and ends with 0`, async () => {
       const { code, output, remarks } = await run(args);
       assert.deepEqual([code, remarks], [0, ""]);
       assert.match(output, /^Usage: kubectl stellar-peers/m);
     });
 
-  test("says in one sentence which Node it needs, where an older one is in PATH", async () => {
+  it("says in one sentence which Node it needs, where an older one is in PATH", async () => {
     const directory = await mkdtemp(join(tmpdir(), "old-node-"));
     const start = async (version: string) => {
       await writeFile(join(directory, "node"), `#!/bin/sh\necho ${version}\n`, { mode: 0o755 });
@@ -68,13 +68,13 @@ describe("the program", { concurrency: 2 }, () => {
     }
   });
 
-  test("inject --help keeps each setting apart from its default", async () => {
+  it("inject --help keeps each setting apart from its default", async () => {
     const { output } = await run(["inject", "--help"]);
     for (const name of Object.keys(settingsByVariable(injectionVariables)))
       assert.match(output, new RegExp(`^  ${name}  `, "m"));
   });
 
-  test("--version", async () => {
+  it("--version", async () => {
     assert.deepEqual(await run(["--version"]), { code: 0, output: `${manifest.version}\n`, remarks: "" });
   });
 
@@ -95,7 +95,7 @@ describe("the program", { concurrency: 2 }, () => {
     [["status", "--kubeconfig", "no-such-file"], /no-such-file/],
   ];
   for (const [args, message] of wrong)
-    test(`${["", ...args].join(" ")} is wrong usage: 2, with nothing on standard output`, async () => {
+    it(`${["", ...args].join(" ")} is wrong usage: 2, with nothing on standard output`, async () => {
       const { code, output, remarks } = await run(args);
       assert.deepEqual([code, output], [2, ""]);
       assert.match(remarks, message);
@@ -105,7 +105,7 @@ describe("the program", { concurrency: 2 }, () => {
     ["its reader has seen enough", (child: ChildProcessWithoutNullStreams) => child.stdout.destroy()],
     ["its terminal hangs up", (child: ChildProcessWithoutNullStreams) => child.kill("SIGHUP")],
   ] as const)
-    test(`logs -f ends as after Ctrl-C when ${when}`, async () => {
+    it(`logs -f ends as after Ctrl-C when ${when}`, async () => {
       const line = JSON.stringify({
         level: "info",
         time: "2026-03-01T00:00:10Z",
@@ -136,14 +136,14 @@ describe("the program", { concurrency: 2 }, () => {
       }
     });
 
-  test("inject reads standard input, and writes nothing but the result to standard output", async () => {
+  it("inject reads standard input, and writes nothing but the result to standard output", async () => {
     const manifest = "# a comment\nkind: ConfigMap\n";
     const { code, output, remarks } = await run(["inject", "-f", "-", "--image", "agent:1"], manifest);
     assert.deepEqual([code, output], [0, manifest]);
     assert.match(remarks, /^standard input: no pods or workloads found/);
   });
 
-  test("a broken manifest fails with 1, the line, and what to do", async () => {
+  it("a broken manifest fails with 1, the line, and what to do", async () => {
     const { code, output, remarks } = await run(["inject", "-f", "-", "--image", "agent:1"], "a: [\n");
     assert.deepEqual([code, output], [1, ""]);
     assert.match(remarks, /^error: standard input, line 2: .*; correct the YAML and try again\n$/);

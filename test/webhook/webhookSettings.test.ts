@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { it } from "node:test";
 import { ConfigurationError } from "../../lib/runtime/ConfigurationError.ts";
 import { parseWebhookSettings } from "../../webhook/webhookSettings.ts";
 
@@ -10,7 +10,7 @@ const needed = {
   POD_UID: "u",
 };
 
-test("the required settings are enough", () => {
+it("the required settings are enough", () => {
   const settings = parseWebhookSettings(needed, "1.0.0");
   assert.deepEqual(settings.address, { host: "::", port: 10_250 });
   assert.deepEqual(settings.health, { host: "::", port: 8080 });
@@ -20,7 +20,7 @@ test("the required settings are enough", () => {
   assert.ok(Object.isFrozen(settings));
 });
 
-test("errors in both groups of settings are reported together", () => {
+it("errors in both groups of settings are reported together", () => {
   const environment = {
     POD_NAME: "webhook-0",
     WEBHOOK_ADDRESS: "here",
@@ -56,14 +56,14 @@ test("errors in both groups of settings are reported together", () => {
   );
 });
 
-test("an IPv6 address to listen on is taken out of its brackets", () => {
+it("an IPv6 address to listen on is taken out of its brackets", () => {
   assert.deepEqual(parseWebhookSettings({ ...needed, WEBHOOK_ADDRESS: "[::]:10250" }, "1").address, {
     host: "::",
     port: 10_250,
   });
 });
 
-test("further names are a list, selectors are taken unchanged", () => {
+it("further names are a list, selectors are taken unchanged", () => {
   const environment = {
     CERTIFICATE_NAMES: "127.0.0.1,webhook.test",
     NAMESPACE_SELECTOR: "team=a,example.org/b=,control-plane notin (true)",
@@ -75,7 +75,7 @@ test("further names are a list, selectors are taken unchanged", () => {
   assert.deepEqual([namespaceSelector, podSelector], [environment.NAMESPACE_SELECTOR, "!batch"]);
 });
 
-test("evictions need a view of all validators, which a selector of pods narrows", () => {
+it("evictions need a view of all validators, which a selector of pods narrows", () => {
   const parse = (more: Readonly<Record<string, string>>) => parseWebhookSettings({ ...needed, ...more }, "1");
   assert.throws(() => parse({ REMEDIATION: "evict", POD_SELECTOR: "!batch" }), /REMEDIATION .* POD_SELECTOR/);
   assert.equal(parse({ REMEDIATION: "evict" }).provisioner.remediation, "evict");

@@ -67,7 +67,13 @@ export class ApplierAmongCores {
   readonly #stop = new AbortController();
   #ended: Promise<unknown> = Promise.resolve();
 
-  constructor({ environment = {}, core = {}, handshake, validators = 4, wrap }: ApplierAmongCoresOptions = {}) {
+  constructor({
+    environment = {},
+    core = {},
+    handshake,
+    validators = 4,
+    wrap,
+  }: ApplierAmongCoresOptions = {}) {
     const { clock, log, metrics } = this;
     this.network = new FakeNetwork({ quorum: 2, ...(handshake !== undefined && { handshake }) });
     this.peers = Array.from({ length: validators }, (_, index) => makeValidator(index + 1));

@@ -64,7 +64,10 @@ export async function openClusters(options: ClusterOptions): Promise<readonly Li
 }
 
 /** Links the clusters, adds a validator, cuts one of them off and unlinks it. */
-export async function runClusterSteps(clusters: readonly LinkedLocalCluster[], report: Report): Promise<void> {
+export async function runClusterSteps(
+  clusters: readonly LinkedLocalCluster[],
+  report: Report,
+): Promise<void> {
   const [first, ...others] = clusters;
   const last = others.at(-1);
   if (!first || !last) return;

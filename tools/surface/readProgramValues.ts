@@ -102,11 +102,11 @@ export async function readProgramValues(layout: Layout, annotations: readonly st
     "defaults of the agent": defaultsOf(agent),
     "defaults of the webhook": defaultsOf(webhook),
     "accepted by the agent": await tryVariables(Object.keys(agent), parseAgentSettings),
-      layout,
     "accepted by the webhook": await tryVariables(Object.keys(webhook), parseWebhookSettings),
     "accepted by annotations": await tryAnnotations(
       annotations,
       parseWebhookSettings(required, "0.0.0").injection,
+      layout,
     ),
     "accepted by inject --set": await tryAmounts(Object.keys(webhook)),
   };

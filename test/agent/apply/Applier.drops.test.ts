@@ -4,7 +4,10 @@ import { coreFailure } from "../../../agent/core/readAnswer.ts";
 import type { Peer } from "../../../lib/contract/Peer.ts";
 import type { CoreModelOptions } from "../../../testkit/core/fake/CoreModel.ts";
 import { PublicPeers } from "../../../testkit/core/fake/PublicPeers.ts";
-import { ApplierAmongCores, type ApplierAmongCoresOptions } from "../../../testkit/programs/ApplierAmongCores.ts";
+import {
+  ApplierAmongCores,
+  type ApplierAmongCoresOptions,
+} from "../../../testkit/programs/ApplierAmongCores.ts";
 import { makeValidator } from "../../../testkit/fixtures/makeValidator.ts";
 
 const minute = 60_000;
@@ -301,7 +304,10 @@ describe("an agent whose peer returns at a new address", () => {
   const moved = makeValidator(2, { ip: "10.0.1.2" });
 
   async function connected(setting: string): Promise<void> {
-    scene = await new ApplierAmongCores({ validators: 3, environment: { DROP_PEERS: setting } }).startHealthy();
+    scene = await new ApplierAmongCores({
+      validators: 3,
+      environment: { DROP_PEERS: setting },
+    }).startHealthy();
     scene.publish().run();
     await scene.clock.advance(minute);
   }
@@ -355,7 +361,10 @@ describe("an agent whose peer returns at a new address", () => {
   ] as const;
   for (const [when, before, after] of renamings)
     it(`drops the dead connection of another namespace's validator that is renamed ${when}`, async () => {
-      scene = await new ApplierAmongCores({ validators: 2, environment: { DROP_PEERS: "dead" } }).startHealthy();
+      scene = await new ApplierAmongCores({
+        validators: 2,
+        environment: { DROP_PEERS: "dead" },
+      }).startHealthy();
       const entry = makeValidator(2, { namespace: "tenant" });
       scene.publish([makeValidator(1), { ...entry, ...before }]).run();
       await scene.clock.advance(minute);
@@ -435,7 +444,10 @@ describe("an agent whose peer returns at a new address", () => {
   });
 
   it("drops nothing for a tenant that claims another peer's node id and then moves", async () => {
-    scene = await new ApplierAmongCores({ validators: 3, environment: { DROP_PEERS: "auto" } }).startHealthy();
+    scene = await new ApplierAmongCores({
+      validators: 3,
+      environment: { DROP_PEERS: "auto" },
+    }).startHealthy();
     const first = makeValidator(9, { namespace: "tenant", ip: "10.0.2.1" });
     const second = makeValidator(9, { namespace: "tenant", ip: "10.0.2.2" });
     const own = [makeValidator(1), makeValidator(3)];
@@ -547,7 +559,10 @@ describe("an agent whose Core reaches a new pod before the API shows it", () => 
 
 describe("the agent of a returning validator", () => {
   it("names the dead connection that the others hold, and drops nothing", async () => {
-    scene = await new ApplierAmongCores({ validators: 2, environment: { DROP_PEERS: "auto" } }).startHealthy();
+    scene = await new ApplierAmongCores({
+      validators: 2,
+      environment: { DROP_PEERS: "auto" },
+    }).startHealthy();
     scene.network.vanish(scene.core);
     scene.network.move(scene.core, "10.0.1.1:11625");
     scene.core.start();

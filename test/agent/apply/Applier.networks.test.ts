@@ -1,7 +1,10 @@
 import assert from "node:assert/strict";
 import { afterEach, describe, it } from "node:test";
 import { networkOf, unknownNetwork } from "../../../lib/contract/networks.ts";
-import { ApplierAmongCores, type ApplierAmongCoresOptions } from "../../../testkit/programs/ApplierAmongCores.ts";
+import {
+  ApplierAmongCores,
+  type ApplierAmongCoresOptions,
+} from "../../../testkit/programs/ApplierAmongCores.ts";
 import { makeValidator } from "../../../testkit/fixtures/makeValidator.ts";
 
 const testnet = "Test SDF Network ; September 2015";

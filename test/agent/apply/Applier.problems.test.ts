@@ -1,7 +1,10 @@
 import assert from "node:assert/strict";
 import { afterEach, describe, it } from "node:test";
 import type { Omission } from "../../../lib/contract/status/AgentStatus.ts";
-import { ApplierAmongCores, type ApplierAmongCoresOptions } from "../../../testkit/programs/ApplierAmongCores.ts";
+import {
+  ApplierAmongCores,
+  type ApplierAmongCoresOptions,
+} from "../../../testkit/programs/ApplierAmongCores.ts";
 import { makeExternal } from "../../../testkit/fixtures/makeExternal.ts";
 import { makeValidator } from "../../../testkit/fixtures/makeValidator.ts";
 

@@ -3,7 +3,10 @@ import { afterEach, describe, it } from "node:test";
 import type { Peer } from "../../../lib/contract/Peer.ts";
 import { CoreModel, type CoreModelOptions } from "../../../testkit/core/fake/CoreModel.ts";
 import { makeValidator } from "../../../testkit/fixtures/makeValidator.ts";
-import { ApplierAmongCores, type ApplierAmongCoresOptions } from "../../../testkit/programs/ApplierAmongCores.ts";
+import {
+  ApplierAmongCores,
+  type ApplierAmongCoresOptions,
+} from "../../../testkit/programs/ApplierAmongCores.ts";
 
 const minute = 60_000;
 
@@ -280,7 +283,10 @@ describe("an agent whose Core needs a validator that is not listed", () => {
 describe("an agent whose Core's quorum is all listed", () => {
   it("finds that out although a member first answered for another network", async () => {
     const member = makeValidator(4, { namespace: "tenant" });
-    scene = new ApplierAmongCores({ validators: 3, core: { passive: true, ...needing("v1", "v2", "v3", "v4") } });
+    scene = new ApplierAmongCores({
+      validators: 3,
+      core: { passive: true, ...needing("v1", "v2", "v3", "v4") },
+    });
     scene.join(member, { passive: true, passphrase: "Another Net ; 2026" });
     scene.core.start();
     await scene

@@ -227,12 +227,13 @@ describe("an applier restrains itself:", () => {
   it("requests are sent one at a time, however slowly Core answers", async () => {
     let underWay = 0;
     let most = 0;
-    const slowly = (clock: ApplierAmongCores["clock"]) => async (work: Promise<unknown>, signal: AbortSignal) => {
-      most = Math.max(most, (underWay += 1));
-      await clock.sleep(700, signal);
-      underWay -= 1;
-      return work;
-    };
+    const slowly =
+      (clock: ApplierAmongCores["clock"]) => async (work: Promise<unknown>, signal: AbortSignal) => {
+        most = Math.max(most, (underWay += 1));
+        await clock.sleep(700, signal);
+        underWay -= 1;
+        return work;
+      };
     const wrap = (core: CoreApi, { clock }: ApplierAmongCores): Partial<CoreApi> => {
       const slow = slowly(clock) as <T>(work: Promise<T>, signal: AbortSignal) => Promise<T>;
       return {

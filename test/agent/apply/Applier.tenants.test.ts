@@ -3,7 +3,10 @@ import { afterEach, describe, it } from "node:test";
 import type { CoreApi } from "../../../agent/core/CoreApi.ts";
 import { planDialing } from "../../../agent/apply/choose/planDialing.ts";
 import type { Peer } from "../../../lib/contract/Peer.ts";
-import { ApplierAmongCores, type ApplierAmongCoresOptions } from "../../../testkit/programs/ApplierAmongCores.ts";
+import {
+  ApplierAmongCores,
+  type ApplierAmongCoresOptions,
+} from "../../../testkit/programs/ApplierAmongCores.ts";
 import { makeValidator } from "../../../testkit/fixtures/makeValidator.ts";
 
 const minute = 60_000;

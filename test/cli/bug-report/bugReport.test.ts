@@ -3,7 +3,7 @@ import { execFile } from "node:child_process";
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { test } from "node:test";
+import { it } from "node:test";
 import { promisify } from "node:util";
 import { readPodLog } from "../../../cli/bug-report/bugReportCommand.ts";
 import { namesIn } from "../../../cli/bug-report/namesIn.ts";
@@ -26,7 +26,7 @@ import {
 
 const run = promisify(execFile);
 
-test("an archive is what tar reads", async () => {
+it("an archive is what tar reads", async () => {
   const directory = await mkdtemp(join(tmpdir(), "tar-"));
   try {
     const files = new Map([
@@ -42,7 +42,7 @@ test("an archive is what tar reads", async () => {
   }
 });
 
-test("what looks like a secret is taken out", () => {
+it("what looks like a secret is taken out", () => {
   const seed = `S${"A2".repeat(27)}B`;
   assert.equal(withoutSecrets(`seed ${seed}.`), "seed (secret).");
   assert.equal(withoutSecrets("Bearer eyJhbGciOi.eyJpc3Mi.c2ln-"), "Bearer (secret)");
@@ -50,12 +50,12 @@ test("what looks like a secret is taken out", () => {
   assert.equal(withoutSecrets(`G${"A2".repeat(27)}B`), `G${"A2".repeat(27)}B`, "a public key is none");
 });
 
-test("so is a password without a user, and a token that was cut off", () => {
+it("so is a password without a user, and a token that was cut off", () => {
   assert.equal(withoutSecrets("redis://:a:b@cache"), "redis://(secret)@cache");
   assert.equal(withoutSecrets("Bearer eyJhbGciOi.eyJpc3Mi"), "Bearer (secret)");
 });
 
-test("so is a password in Core's DATABASE, however it is quoted, and JSON stays JSON", () => {
+it("so is a password in Core's DATABASE, however it is quoted, and JSON stays JSON", () => {
   for (const password of [
     "password=hunter2",
     "password = hunter2",
@@ -74,7 +74,7 @@ test("so is a password in Core's DATABASE, however it is quoted, and JSON stays 
   }
 });
 
-test("secrets, names and addresses are found after an escape", () => {
+it("secrets, names and addresses are found after an escape", () => {
   const replace = nameReplacer(new Map([["alpha", "validator-1"]]));
   for (const escape of [String.raw`\n`, String.raw`\t`, String.raw`\u000A`, "%3D", "\u001b[31m"]) {
     const found = [`S${"A2".repeat(27)}B`, "eyJhbGciOi.eyJpc3Mi", "alpha", "10.0.0.1"].map((word) =>
@@ -88,7 +88,7 @@ test("secrets, names and addresses are found after an escape", () => {
   assert.doesNotMatch(withoutSecrets(`PRIVATE KEY-----\\n${"MIIE".repeat(16)}\\n-----END`), /MIIE/);
 });
 
-test("hosts of peers and servers, linked clusters and registries are replaced", () => {
+it("hosts of peers and servers, linked clusters and registries are replaced", () => {
   const settings = {
     ...statusObservation().settings,
     image: "registry.acme.example:5000/acme-team/stellar-peer-agent:1",
@@ -112,7 +112,7 @@ test("hosts of peers and servers, linked clusters and registries are replaced", 
   assert.equal(replace(`${settings.image} agent.js:12`), "registry-1/stellar-peer-agent:1 agent.js:12");
 });
 
-test("a secret is taken out after any long run of what begins like one", () => {
+it("a secret is taken out after any long run of what begins like one", () => {
   const replace = nameReplacer(new Map());
   for (const run of [
     "eyJ-".repeat(25_000),
@@ -126,13 +126,13 @@ test("a secret is taken out after any long run of what begins like one", () => {
   }
 });
 
-test("names and addresses have the same stand-ins everywhere", () => {
+it("names and addresses have the same stand-ins everywhere", () => {
   const replace = nameReplacer(namesIn(statusObservation()));
   assert.equal(replace("validators/alpha-0 at 10.0.0.1"), "namespace-1/pod-1 at address-1");
   assert.equal(replace("alpha, alphabet, 10.0.0.2, 10.0.0.1"), "validator-1, alphabet, address-2, address-1");
 });
 
-test("names of the release, its pods and nodes, and objects in Events are replaced", () => {
+it("names of the release, its pods and nodes, and objects in Events are replaced", () => {
   const webhook = { ...podObject("hook-7", false), spec: { nodeName: "acme-node-7" } };
   const event = {
     ...podObject("e", false),
@@ -152,7 +152,7 @@ test("names of the release, its pods and nodes, and objects in Events are replac
   );
 });
 
-test("names of workloads and claims are replaced, but not this project's own", () => {
+it("names of workloads and claims are replaced, but not this project's own", () => {
   const pod = {
     ...podObject("acme-0", false),
     spec: { volumes: [{ name: "data", persistentVolumeClaim: { claimName: "data-acme-0" } }] },
@@ -170,7 +170,7 @@ test("names of workloads and claims are replaced, but not this project's own", (
   assert.match(replace(text), /ConfigMap stellar-peers$/);
 });
 
-test("at most 2 MiB of a pod's log are read, and lines before a failure are kept", async () => {
+it("at most 2 MiB of a pod's log are read, and lines before a failure are kept", async () => {
   const asked: unknown[] = [];
   const api: Pick<ClusterApi, "lines"> = {
     async *lines({ query }) {
@@ -185,7 +185,7 @@ test("at most 2 MiB of a pod's log are read, and lines before a failure are kept
   assert.deepEqual(asked, [{ container: "peer-agent", tailLines: "1000", limitBytes: "2097152" }]);
 });
 
-test("bug-report writes one archive, on request without names", async () => {
+it("bug-report writes one archive, on request without names", async () => {
   const api = new MemoryApi({ clock: systemClock });
   const server = await MemoryApiServer.start({ api });
   const directory = await mkdtemp(join(tmpdir(), "report-"));

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { describe, test } from "node:test";
+import { describe, it } from "node:test";
 import type { Check } from "../../../cli/check/preChecks.ts";
 import { runCommandLine } from "../../../cli/runCommandLine.ts";
 import { labels } from "../../../lib/contract/names.ts";
@@ -31,19 +31,19 @@ async function apply(...objects: readonly object[]): Promise<void> {
 }
 
 describe("check --pre on a real API server", { skip: control.skip }, () => {
-  test("finds nothing in an empty cluster, nor where the strictest Pod Security Standard is enforced", async () => {
+  it("finds nothing in an empty cluster, nor where the strictest Pod Security Standard is enforced", async () => {
     const strict = { "pod-security.kubernetes.io/enforce": "restricted" };
     for (const namespace of [await control.namespace("free"), await control.namespace("strict", strict)])
       assert.deepEqual(await check("-n", namespace), { code: 0, found: [] });
     assert.equal(await control.kubectl(["get", "pods", "-A", "-o", "name"]), "", "nothing is created");
   });
 
-  test("finds that the namespace does not exist", async () => {
+  it("finds that the namespace does not exist", async () => {
     const { code, found } = await check("-n", `${control.prefix}-nowhere`);
     assert.deepEqual([code, found], [1, ["problem namespace-missing"]]);
   });
 
-  test("finds limits, quotas, NetworkPolicies and ports that stand in the way", async () => {
+  it("finds limits, quotas, NetworkPolicies and ports that stand in the way", async () => {
     const namespace = await control.namespace("narrow");
     const container = { name: "core", image: "core:1", ports: [{ containerPort: 11627 }] };
     await apply(
@@ -73,7 +73,7 @@ describe("check --pre on a real API server", { skip: control.skip }, () => {
     );
   });
 
-  test("finds a policy that refuses pods with an agent", async () => {
+  it("finds a policy that refuses pods with an agent", async () => {
     const namespace = await control.namespace("policy");
     const name = control.prefix;
     const admission = "admissionregistration.k8s.io/v1";
@@ -106,7 +106,7 @@ describe("check --pre on a real API server", { skip: control.skip }, () => {
     );
   });
 
-  test("finds a quota without room for the provisioner's Services, but not for those that exist", async () => {
+  it("finds a quota without room for the provisioner's Services, but not for those that exist", async () => {
     const namespace = await control.namespace("services");
     const metadata = { namespace, name: "services" };
     const setQuota = async (most: string, used: string): Promise<void> => {
@@ -162,7 +162,7 @@ describe("check --pre on a real API server", { skip: control.skip }, () => {
     await finds("a quota that they have filled");
   });
 
-  test("names missing permissions, and does not pass checks that it can't run", async () => {
+  it("names missing permissions, and does not pass checks that it can't run", async () => {
     const namespace = await control.namespace("foreign");
     const { code, found } = await check("-n", namespace, "--as", "jane");
     assert.equal(code, 1);

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
-import { test } from "node:test";
+import { it } from "node:test";
 import { preChecks } from "../../../cli/check/preChecks.ts";
 import type { ClusterApi } from "../../../cli/cluster/openCluster.ts";
 import { annotations, labels } from "../../../lib/contract/names.ts";
@@ -9,7 +9,7 @@ import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
 import { installation } from "../../../testkit/fixtures/installation.ts";
 import { readManifests } from "../setups/Setup.ts";
 
-test("check --pre finds NetworkPolicies that keep agents from the API server", async () => {
+it("check --pre finds NetworkPolicies that keep agents from the API server", async () => {
   const to = [{ podSelector: {} }];
   const rules: readonly (readonly [boolean, object])[] = [
     [true, {}],
@@ -37,7 +37,7 @@ test("check --pre finds NetworkPolicies that keep agents from the API server", a
   }
 });
 
-test("check --pre finds a server that is too old, and a release that is there already", async () => {
+it("check --pre finds a server that is too old, and a release that is there already", async () => {
   const chart = await readFile("charts/stellar-peer-discovery/Chart.yaml", "utf8");
   const oldest = Number(/^kubeVersion: ">=1\.(\d+)/m.exec(chart)?.[1]);
   const { configuration, deployment } = installation();
@@ -62,7 +62,7 @@ test("check --pre finds a server that is too old, and a release that is there al
   assert.deepEqual(await check(), ["warning installed-already"]);
 });
 
-test("check --pre finds validators that use their agent's port, also where an annotation names it", async () => {
+it("check --pre finds validators that use their agent's port, also where an annotation names it", async () => {
   const pod = (name: string, port: number, annotated?: string) => ({
     metadata: { name, ...(annotated && { annotations: { [annotations.healthPort]: annotated } }) },
     spec: { containers: [{ name: "core", ports: [{ containerPort: port }] }] },
@@ -148,7 +148,7 @@ const foreign = ({ spec }: TriedPod): string | undefined => {
   return image === undefined ? undefined : `${image} is not allowed`;
 };
 
-test("check --pre tries a validator of the namespace, so that a policy on all containers names the agent", async () => {
+it("check --pre tries a validator of the namespace, so that a policy on all containers names the agent", async () => {
   const refused = "agent-refused: pods in namespace stellar: ";
   assert.deepEqual(await tried([running], probeless), [`${refused}peer-agent has no probe`]);
   assert.deepEqual(await tried([running], foreign, "foreign.example/agent:1"), [
@@ -158,7 +158,7 @@ test("check --pre tries a validator of the namespace, so that a policy on all co
   assert.deepEqual(await tried([running], foreign), [], "no registry is made up");
 });
 
-test("check --pre tries a plain pod where no validator can be copied, or no further one fits", async () => {
+it("check --pre tries a plain pod where no validator can be copied, or no further one fits", async () => {
   const full = ({ spec }: TriedPod) => (spec.containers[0]?.name === "core" ? "exceeded quota" : undefined);
   assert.deepEqual(await tried([running], full), []);
   const nearlyFull = (pod: TriedPod) => (pod.spec.containers.length > 1 ? full(pod) : undefined);
@@ -171,7 +171,7 @@ test("check --pre tries a plain pod where no validator can be copied, or no furt
   ]);
 });
 
-test("check --pre finds quotas that have too little left for the agents of all validators", async () => {
+it("check --pre finds quotas that have too little left for the agents of all validators", async () => {
   const container = { name: "core", image: "core:1", resources: { requests: { memory: "256Mi" } } };
   const pods = ["alpha-0", "beta-0", "gamma-0"].map((name) => ({
     metadata: { ...running.metadata, name },
@@ -205,7 +205,7 @@ test("check --pre finds quotas that have too little left for the agents of all v
   ]);
 });
 
-test("check --pre tries the image of the agents that a release in the cluster injects", async () => {
+it("check --pre tries the image of the agents that a release in the cluster injects", async () => {
   const { configuration, deployment } = installation();
   const images: string[] = [];
   const api: Partial<ClusterApi> = {
@@ -226,7 +226,7 @@ test("check --pre tries the image of the agents that a release in the cluster in
   assert.equal(images.at(-1), "registry.example/agent:1.2.3");
 });
 
-test("check --pre finds a mesh's proxy in front of a validator's peer port", async () => {
+it("check --pre finds a mesh's proxy in front of a validator's peer port", async () => {
   const pods = readManifests("test/cli/fixtures/mesh-without-exclusion.yaml").filter(
     ({ kind }) => kind === "Pod",
   );

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { createServer, type RequestListener } from "node:http";
 import type { AddressInfo } from "node:net";
-import { test } from "node:test";
+import { it } from "node:test";
 import { gzipSync } from "node:zlib";
 import { KubeConfig } from "../../../lib/kube/clientNode.ts";
 import { ClusterClient } from "../../../cli/cluster/ClusterClient.ts";
@@ -42,7 +42,7 @@ function longStatus(count: number): string {
   return JSON.stringify({ version: "1.2.3", apply: { peers } }, undefined, 2);
 }
 
-test("pods that answer no JSON or too much are unreachable agents, and spoil nothing for the others", async () => {
+it("pods that answer no JSON or too much are unreachable agents, and spoil nothing for the others", async () => {
   const mebibyte = 2 ** 20;
   const status = { kind: "Status", message: "x".repeat(mebibyte) };
   const answers: Readonly<Record<string, readonly [status: number, body: string]>> = {
@@ -78,7 +78,7 @@ test("pods that answer no JSON or too much are unreachable agents, and spoil not
   });
 });
 
-test("a log that breaks off is a failure of that call, as if it had not been answered", async () => {
+it("a log that breaks off is a failure of that call, as if it had not been answered", async () => {
   const listener: RequestListener = (_request, response) => {
     response.write("first\n", () => response.destroy());
   };

@@ -6,13 +6,13 @@ import type { RequestOptions } from "node:https";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { test } from "node:test";
+import { it } from "node:test";
 import { ClusterClient } from "../../../cli/cluster/ClusterClient.ts";
 import { ExecPlugin } from "../../../cli/cluster/ExecPlugin.ts";
 import { readKubeconfig } from "../../../cli/cluster/readKubeconfig.ts";
 import { systemClock } from "../../../lib/runtime/Clock.ts";
 
-test("a credential plugin that failed once is asked again", async () => {
+it("a credential plugin that failed once is asked again", async () => {
   const directory = await mkdtemp(join(tmpdir(), "plugin-"));
   const command = join(directory, "plugin");
   const script = `#!/bin/sh\n[ -e "$0.signed-in" ] || { touch "$0.signed-in"; exit 1; }\nprintf '{"status":{"token":"a"}}'\n`;
@@ -36,7 +36,7 @@ test("a credential plugin that failed once is asked again", async () => {
   }
 });
 
-test("a credential that expires while many wait is renewed once for all", async () => {
+it("a credential that expires while many wait is renewed once for all", async () => {
   const directory = await mkdtemp(join(tmpdir(), "plugin-"));
   const command = join(directory, "plugin");
   const credential = '{"status":{"token":"a","expirationTimestamp":"2030-01-01T00:00:00Z"}}';
@@ -56,7 +56,7 @@ test("a credential that expires while many wait is renewed once for all", async 
   }
 });
 
-test("a credential plugin gets the cluster as kubectl passes it, with the CA's file and what its entry has for plugins", async (t) => {
+it("a credential plugin gets the cluster as kubectl passes it, with the CA's file and what its entry has for plugins", async (t) => {
   const directory = await mkdtemp(join(tmpdir(), "plugin-"));
   t.after(() => rm(directory, { recursive: true }));
   const [command, kubeconfig, ca] = ["plugin", "kubeconfig", "ca.pem"].map((name) => join(directory, name));
@@ -86,7 +86,7 @@ test("a credential plugin gets the cluster as kubectl passes it, with the CA's f
   });
 });
 
-test("a credential that the server refuses is replaced for the next call", async (t) => {
+it("a credential that the server refuses is replaced for the next call", async (t) => {
   const directory = await mkdtemp(join(tmpdir(), "plugin-"));
   t.after(() => rm(directory, { recursive: true }));
   const command = join(directory, "plugin");
@@ -120,7 +120,7 @@ test("a credential that the server refuses is replaced for the next call", async
   }
 });
 
-test("a credential plugin may take longer than a call, and is asked again once its token has expired", async () => {
+it("a credential plugin may take longer than a call, and is asked again once its token has expired", async () => {
   const tokens: (string | undefined)[] = [];
   const server = createServer(({ headers }, response) => {
     tokens.push(headers.authorization);

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { it } from "node:test";
 import { describeSelector } from "../../../cli/cluster/describeSelector.ts";
 import { matchesSelector } from "../../../lib/kube/matchesSelector.ts";
 
@@ -7,7 +7,7 @@ const expression = (operator: string, values?: readonly string[]) => ({
   matchExpressions: [{ key: "tier", operator, ...(values ? { values } : {}) }],
 });
 
-test("a selector matches as the API server's does", () => {
+it("a selector matches as the API server's does", () => {
   const core = { tier: "core" };
   assert.equal(matchesSelector(core), true);
   assert.equal(matchesSelector(core, { matchLabels: { tier: "core" } }), true);
@@ -23,7 +23,7 @@ test("a selector matches as the API server's does", () => {
   assert.equal(matchesSelector(core, expression("DoesNotExist")), false);
 });
 
-test("a selector is shown in kubectl's notation", () => {
+it("a selector is shown in kubectl's notation", () => {
   const text = describeSelector({ matchLabels: { a: "b" }, ...expression("NotIn", ["x", "y"]) });
   assert.equal(text, "a=b, tier notin (x,y)");
 });

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { createServer } from "node:https";
-import { test } from "node:test";
+import { it } from "node:test";
 import { forwardPort, portClosed } from "../../../cli/cluster/forwardPort.ts";
 import { causeOf, PodAsker } from "../../../cli/cluster/PodAsker.ts";
 import { ApiError } from "../../../lib/kube/ApiError.ts";
@@ -27,14 +27,14 @@ function setUp(faults: Record<string, ApiError>) {
   return { ask, calls };
 }
 
-test("the proxy is enough where it works", async () => {
+it("the proxy is enough where it works", async () => {
   const { ask, calls } = setUp({});
   assert.deepEqual(await ask("a"), { state: "answered", route: "proxy", value: "a" });
   assert.deepEqual(calls, ["proxy a"]);
 });
 
 for (const proxy of [timeout, failure(503, "ServiceUnavailable"), failure(403, "Forbidden")])
-  test(`a fleet meets the proxy's ${proxy.reason} once, and is then asked through port-forward`, async () => {
+  it(`a fleet meets the proxy's ${proxy.reason} once, and is then asked through port-forward`, async () => {
     const { ask, calls } = setUp({ proxy });
     assert.deepEqual(await ask("a"), { state: "answered", route: "port-forward", value: "a" });
     await ask("b");
@@ -42,7 +42,7 @@ for (const proxy of [timeout, failure(503, "ServiceUnavailable"), failure(403, "
     assert.deepEqual(calls, ["proxy a", "forward a", "forward b", "forward c"]);
   });
 
-test("each namespace keeps the route that works in it", async () => {
+it("each namespace keeps the route that works in it", async () => {
   const { ask, calls } = setUp({ "proxy one": timeout, "forward two": failure(403, "Forbidden") });
   for (const namespace of ["one", "two"]) await ask("first", namespace);
   calls.length = 0;
@@ -50,7 +50,7 @@ test("each namespace keeps the route that works in it", async () => {
   assert.deepEqual(calls, ["forward one", "proxy two"]);
 });
 
-test("a pod that restarts behind a firewall does not cost the proxy's timeout again", async () => {
+it("a pod that restarts behind a firewall does not cost the proxy's timeout again", async () => {
   const faults: Record<string, ApiError> = { proxy: timeout };
   const { ask, calls } = setUp(faults);
   await ask("a");
@@ -59,13 +59,13 @@ test("a pod that restarts behind a firewall does not cost the proxy's timeout ag
   assert.deepEqual(calls, ["proxy a", "forward a", "forward a"]);
 });
 
-test("a pod that is gone is asked once", async () => {
+it("a pod that is gone is asked once", async () => {
   const { ask, calls } = setUp({ proxy: failure(404, "NotFound") });
   assert.equal((await ask("a")).state, "failed");
   assert.deepEqual(calls, ["proxy a"]);
 });
 
-test("if neither route works, the answer says why for each", async () => {
+it("if neither route works, the answer says why for each", async () => {
   const answer = await setUp({ proxy: timeout, forward: failure(403, "Forbidden") }).ask("a");
   assert.ok(answer.state === "failed");
   assert.deepEqual(
@@ -94,7 +94,7 @@ for (const [who, code, body, cause, words] of [
   ["the API server, for a pod without a node", 400, status("no host assigned"), "unreachable", /no host/],
   ["a gateway whose API server is down", 503, "no upstream", "unreachable", /HTTP 503: no upstream/],
 ] as const)
-  test(`port-forward names a refusal by ${who}`, async (t) => {
+  it(`port-forward names a refusal by ${who}`, async (t) => {
     const server = createServer({ cert, key }, (_request, response) => response.writeHead(code).end(body));
     await once(server.listen(0, "127.0.0.1"), "listening");
     t.after(() => server.close());

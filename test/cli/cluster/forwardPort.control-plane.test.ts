@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { after, before, describe, test } from "node:test";
+import { after, before, describe, it } from "node:test";
 import { parse } from "yaml";
 import type { ClusterClient } from "../../../cli/cluster/ClusterClient.ts";
 import { openCluster } from "../../../cli/cluster/openCluster.ts";
@@ -51,12 +51,12 @@ describe("a GET through port-forward", { skip: control.skip }, () => {
     kubelet.close();
   });
 
-  test("reaches the pod's port, and resolves with its JSON", async () => {
+  it("reaches the pod's port, and resolves with its JSON", async () => {
     const answer = await api.forwardPod({ ...pod, port: 11626 }, "/info?compact=true", { signal });
     assert.deepEqual(answer, { line: "GET /info?compact=true HTTP/1.1", port: 11626 });
   });
 
-  test("reaches many pods at once through a SOCKS proxy", { skip: microsocks.skip }, async (t) => {
+  it("reaches many pods at once through a SOCKS proxy", { skip: microsocks.skip }, async (t) => {
     const [proxy, directory] = [
       await SocksProxy.start(microsocks.path),
       await mkdtemp(join(tmpdir(), "socks-")),
@@ -80,13 +80,13 @@ describe("a GET through port-forward", { skip: control.skip }, () => {
     assert.ok(proxy.asked.length > 0);
   });
 
-  test("stands in for the pod proxy, which can't reach a pod without an address", async () => {
+  it("stands in for the pod proxy, which can't reach a pod without an address", async () => {
     const answer = await new PodAsker(api).ask({ ...pod, port: 11627 }, "/status", { signal });
     const value = { line: "GET /status HTTP/1.1", port: 11627 };
     assert.deepEqual(answer, { state: "answered", route: "port-forward", value });
   });
 
-  test("without its Upgrade header gets the words by which a gateway is recognized", async () => {
+  it("without its Upgrade header gets the words by which a gateway is recognized", async () => {
     const path = `/api/v1/namespaces/${pod.namespace}/pods/${pod.name}/portforward`;
     await assert.rejects(api.json({ path, query: { ports: 80 } }, { signal }), {
       status: 400,
@@ -94,18 +94,18 @@ describe("a GET through port-forward", { skip: control.skip }, () => {
     });
   });
 
-  test("fails with the kubelet's words if the port is closed", async () => {
+  it("fails with the kubelet's words if the port is closed", async () => {
     const message = "error forwarding port 1: connection refused";
     await assert.rejects(api.forwardPod({ ...pod, port: 1 }, "/", { signal }), { name: "ApiError", message });
   });
 
-  test("ends at its deadline, and leaves no connection open", async () => {
+  it("ends at its deadline, and leaves no connection open", async () => {
     const asking = api.forwardPod({ ...pod, port: 2 }, "/", { signal, deadline: 1_000 });
     await assert.rejects(asking, { reason: "Timeout" });
     await eventually("the tunnel is closed", patience, () => kubelet.sockets.size === 0);
   });
 
-  test("fails with 404 for a missing pod, and names the missing right after a 403", async () => {
+  it("fails with 404 for a missing pod, and names the missing right after a 403", async () => {
     await assert.rejects(api.forwardPod({ ...pod, name: "none", port: 80 }, "/", { signal }), {
       status: 404,
     });

@@ -6,7 +6,7 @@ import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { promisify } from "node:util";
-import { after, before, describe, test } from "node:test";
+import { after, before, describe, it } from "node:test";
 import { runCommandLine } from "../../../cli/runCommandLine.ts";
 import { findBinaries } from "../../../testkit/api/control-plane/binaries.ts";
 import { useControlPlane } from "../../../testkit/api/control-plane/useControlPlane.ts";
@@ -97,7 +97,7 @@ describe("the command line beside kubectl", { skip: control.skip }, () => {
     if (directory) await rm(directory, { recursive: true });
   });
 
-  test("takes several files of KUBECONFIG together: the first that has a name counts, a missing one is passed over", async () => {
+  it("takes several files of KUBECONFIG together: the first that has a name counts, a missing one is passed over", async () => {
     const first = await write("first", { current: "real" });
     const second = await write("second", { user: { token: "wrong" }, current: "other" });
     const other = await write("other", { name: "other", cluster: { server: "https://127.0.0.1:1" } });
@@ -108,7 +108,7 @@ describe("the command line beside kubectl", { skip: control.skip }, () => {
     await expectBoth(found, { KUBECONFIG: other }, "--kubeconfig", first);
   });
 
-  test("trusts the system's certificate authorities where the kubeconfig names none", async () => {
+  it("trusts the system's certificate authorities where the kubeconfig names none", async () => {
     const cluster = { "certificate-authority-data": undefined };
     const KUBECONFIG = await write("system", { cluster, current: "real" });
     await expectBoth(undefined, { KUBECONFIG });
@@ -121,7 +121,7 @@ describe("the command line beside kubectl", { skip: control.skip }, () => {
     await assert.rejects(own, ({ stderr }: { readonly stderr: string }) => stderr.includes(found));
   });
 
-  test("kubectl trusts the same forms of a cluster as the programs do in trust.test.ts", async (t) => {
+  it("kubectl trusts the same forms of a cluster as the programs do in trust.test.ts", async (t) => {
     const server = await TrustServer.start("HTTP/2");
     t.after(() => server.close());
     for (const [what, form] of Object.entries(clusterForms)) {
@@ -135,7 +135,7 @@ describe("the command line beside kubectl", { skip: control.skip }, () => {
     }
   });
 
-  test("asks as another user", async () => {
+  it("asks as another user", async () => {
     const KUBECONFIG = await write("as", { current: "real" });
     await expectBoth(refused("jane"), { KUBECONFIG }, "--as", "jane");
     const user = { token: control.token, as: "jane", "as-groups": ["system:masters"], "as-uid": "1" };
@@ -146,13 +146,13 @@ describe("the command line beside kubectl", { skip: control.skip }, () => {
     await expectBoth(refused("jane"), { KUBECONFIG: extra });
   });
 
-  test("reads a token's file that ends with a newline", async () => {
+  it("reads a token's file that ends with a newline", async () => {
     await writeFile(file("token"), `${control.token}\n`);
     const KUBECONFIG = await write("token-file", { user: { tokenFile: "token" }, current: "real" });
     await expectBoth(found, { KUBECONFIG });
   });
 
-  test("runs a credential plugin that wants KUBERNETES_EXEC_INFO and reads standard input to its end", async () => {
+  it("runs a credential plugin that wants KUBERNETES_EXEC_INFO and reads standard input to its end", async () => {
     const apiVersion = "client.authentication.k8s.io/v1";
     const credential = { apiVersion, kind: "ExecCredential", status: { token: control.token } };
     const script = `#!/bin/sh\ncat > /dev/null\ncase "$KUBERNETES_EXEC_INFO" in *'"interactive":false'*) echo '${JSON.stringify(credential)}';; *) exit 3;; esac\n`;
@@ -162,7 +162,7 @@ describe("the command line beside kubectl", { skip: control.skip }, () => {
     await expectBoth(found, { KUBECONFIG });
   });
 
-  test("goes through proxy-url, and through HTTPS_PROXY but for what NO_PROXY names", async () => {
+  it("goes through proxy-url, and through HTTPS_PROXY but for what NO_PROXY names", async () => {
     // The server's certificate has this name, and only the proxy knows where it is.
     const server = `https://kubernetes.default.svc:${new URL(control.url).port}`;
     const named = await write("proxy-url", { cluster: { server, "proxy-url": proxy.url }, current: "real" });
@@ -175,7 +175,7 @@ describe("the command line beside kubectl", { skip: control.skip }, () => {
     await expectBoth(found, { KUBECONFIG: direct, HTTPS_PROXY: "http://127.0.0.1:1" });
   });
 
-  test("lets a SOCKS proxy resolve the server's name", { skip: microsocks.skip }, async (t) => {
+  it("lets a SOCKS proxy resolve the server's name", { skip: microsocks.skip }, async (t) => {
     const socks = await SocksProxy.start(microsocks.path);
     t.after(() => socks.close());
     const server = `https://localhost:${new URL(control.url).port}`;
@@ -185,7 +185,7 @@ describe("the command line beside kubectl", { skip: control.skip }, () => {
     assert.deepEqual(new Set(socks.asked), new Set(["localhost"]));
   });
 
-  test(
+  it(
     "trusts the same forms of a cluster through each kind of proxy",
     { skip: microsocks.skip },
     async (t) => {
@@ -205,7 +205,7 @@ describe("the command line beside kubectl", { skip: control.skip }, () => {
     },
   );
 
-  test("needs no kubeconfig with --server, --certificate-authority and --token", async () => {
+  it("needs no kubeconfig with --server, --certificate-authority and --token", async () => {
     await writeFile(file("given.pem"), control.ca);
     const rest = ["--certificate-authority", file("given.pem"), "--token", control.token];
     await expectBoth(found, {}, "--server", control.url, ...rest);
@@ -214,7 +214,7 @@ describe("the command line beside kubectl", { skip: control.skip }, () => {
     assert.equal(serverWords.exec(await askOurs({}, ["-s", new URL(control.url).host, ...rest]))?.[0], found);
   });
 
-  test("lets each of these options replace its part of the kubeconfig", async () => {
+  it("lets each of these options replace its part of the kubeconfig", async () => {
     const elsewhere = { server: "https://127.0.0.1:1", "tls-server-name": "other.example" };
     const moved = await write("moved", { cluster: elsewhere, current: "real" });
     await expectBoth(found, { KUBECONFIG: moved }, "--server", control.url);
@@ -240,7 +240,7 @@ describe("the command line beside kubectl", { skip: control.skip }, () => {
     }
   });
 
-  test("takes the entries that --cluster and --user name", async () => {
+  it("takes the entries that --cluster and --user name", async () => {
     const cluster = { server: "https://127.0.0.1:1" };
     const wrong = await write("wrong", { name: "wrong", cluster, user: { token: "x" }, current: "wrong" });
     const KUBECONFIG = [wrong, await write("right", {})].join(delimiter);
@@ -250,7 +250,7 @@ describe("the command line beside kubectl", { skip: control.skip }, () => {
     await expectBoth(found, { KUBECONFIG: file("right") }, "--cluster", "real", "--user", "real");
   });
 
-  test("asks as a member of the groups of --as-group, in place of the kubeconfig's", async () => {
+  it("asks as a member of the groups of --as-group, in place of the kubeconfig's", async () => {
     const user = { token: control.token, as: "jane", "as-groups": ["system:masters"] };
     const KUBECONFIG = await write("groups", { user, current: "real" });
     await expectBoth(refused("jane"), { KUBECONFIG }, "--as-group", "a");
@@ -258,7 +258,7 @@ describe("the command line beside kubectl", { skip: control.skip }, () => {
     await expectBoth(undefined, { KUBECONFIG: await write("own", { current: "real" }) }, "--as-group", "a");
   });
 
-  test("gives up after --request-timeout, and sends an http: --server no credentials", async (t) => {
+  it("gives up after --request-timeout, and sends an http: --server no credentials", async (t) => {
     let heard = "";
     const silent = createServer((socket) =>
       socket.on("data", (data) => (heard += String(data))).on("error", () => undefined),
@@ -278,7 +278,7 @@ describe("the command line beside kubectl", { skip: control.skip }, () => {
     await expectBoth(undefined, { KUBECONFIG }, "--request-timeout", "soon");
   });
 
-  test("takes these options before the command, too", async () => {
+  it("takes these options before the command, too", async () => {
     const terminal = new RecordedTerminal("", { KUBECONFIG: await write("lead", { current: "real" }) });
     const options = [
       "-s",
@@ -294,7 +294,7 @@ describe("the command line beside kubectl", { skip: control.skip }, () => {
     assert.equal(serverWords.exec(terminal.remarks)?.[0], found);
   });
 
-  test("completes commands and options where kubectl completes, in bash, zsh and fish alike", async () => {
+  it("completes commands and options where kubectl completes, in bash, zsh and fish alike", async () => {
     const main = join(import.meta.dirname, "../../../dist/cli.js");
     const terminal = new RecordedTerminal();
     await runCommandLine(["completion"], terminal);
@@ -307,7 +307,7 @@ describe("the command line beside kubectl", { skip: control.skip }, () => {
     assert.match(await complete("status", "--wa"), /^--watch\n/);
   });
 
-  test("asks an http: server, as of kubectl proxy", async () => {
+  it("asks an http: server, as of kubectl proxy", async () => {
     const child = spawn(kubectl, ["proxy", "--port=0", "--kubeconfig", control.kubeconfig]);
     try {
       const [line] = (await once(child.stdout, "data")) as [Buffer];

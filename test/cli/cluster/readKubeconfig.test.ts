@@ -3,7 +3,7 @@ import { copyFile, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import type { RequestOptions } from "node:https";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { test, type TestContext } from "node:test";
+import { it, type TestContext } from "node:test";
 import { parse, stringify } from "yaml";
 import { readKubeconfig } from "../../../cli/cluster/readKubeconfig.ts";
 import { SignInError } from "../../../cli/cluster/SignInError.ts";
@@ -22,12 +22,12 @@ async function kubeconfigWith(t: TestContext, provider: object): Promise<string>
   return join(directory, "config");
 }
 
-test("a sign-in that kubectl no longer has is refused with what replaced it", async (t) => {
+it("a sign-in that kubectl no longer has is refused with what replaced it", async (t) => {
   const kubeconfig = await kubeconfigWith(t, { name: "gcp" });
   assert.throws(() => readKubeconfig({ kubeconfig }, {}), /user me .* gke-gcloud-auth-plugin/);
 });
 
-test("an ID token is used until it expires; then kubectl has to renew it", async (t) => {
+it("an ID token is used until it expires; then kubectl has to renew it", async (t) => {
   const signIn = async (exp: number): Promise<string> => {
     const payload = Buffer.from(JSON.stringify({ exp })).toString("base64url");
     const config = { "id-token": `e30.${payload}.x`, "refresh-token": "r", "client-id": "c" };
@@ -40,7 +40,7 @@ test("an ID token is used until it expires; then kubectl has to renew it", async
   await assert.rejects(signIn(1_700_000_000), /user me has expired; kubectl renews it/);
 });
 
-test("a command that goes on finds the ID token that kubectl has renewed meanwhile", async (t) => {
+it("a command that goes on finds the ID token that kubectl has renewed meanwhile", async (t) => {
   const provider = (exp: number): object => {
     const payload = Buffer.from(JSON.stringify({ exp })).toString("base64url");
     return { name: "oidc", config: { "id-token": `e30.${payload}.x` } };
@@ -52,7 +52,7 @@ test("a command that goes on finds the ID token that kubectl has renewed meanwhi
   await config.applyToHTTPSOptions({});
 });
 
-test("contexts, clusters and users that are incomplete disturb only those who choose them", async (t) => {
+it("contexts, clusters and users that are incomplete disturb only those who choose them", async (t) => {
   const kubeconfig = await kubeconfigWith(t, {});
   const text = parse(await readFile(kubeconfig, "utf8")) as Record<string, unknown[]>;
   text["contexts"]?.push({ name: "dev", context: { cluster: "", namespace: "dev", user: "" } });

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { constants, createSecureServer, type ServerHttp2Stream } from "node:http2";
 import type { AddressInfo, Socket } from "node:net";
-import { test, type TestContext } from "node:test";
+import { it, type TestContext } from "node:test";
 import { ClusterClient } from "../../../cli/cluster/ClusterClient.ts";
 import { connectWith } from "../../../cli/cluster/connectWith.ts";
 import { ApiError } from "../../../lib/kube/ApiError.ts";
@@ -63,7 +63,7 @@ async function setUp(t: TestContext, ...answers: readonly Answer[]) {
   return { command, program, seen };
 }
 
-test("a command waits as long as Retry-After says after a 429 or a 5xx, for reads, writes and logs", async (t) => {
+it("a command waits as long as Retry-After says after a 429 or a 5xx, for reads, writes and logs", async (t) => {
   const { command, seen } = await setUp(t, status(429, 1), fine, status(503, 2), fine, status(429, 3), fine);
   await command.get(reference, call);
   await command.create(map, call);
@@ -71,32 +71,32 @@ test("a command waits as long as Retry-After says after a 429 or a 5xx, for read
   assert.deepEqual(seen, { requests: 6, waits: [1_000, 2_000, 3_000] });
 });
 
-test("a command gives up after ten retries, with the server's error", async (t) => {
+it("a command gives up after ten retries, with the server's error", async (t) => {
   const { command, seen } = await setUp(t, status(429, 1));
   await assert.rejects(command.get(reference, call), { status: 429 });
   assert.equal(seen.requests, 11);
 });
 
-test("nothing is retried without Retry-After, or after a refusal that waiting can't change", async (t) => {
+it("nothing is retried without Retry-After, or after a refusal that waiting can't change", async (t) => {
   const { command, seen } = await setUp(t, status(429), status(500), status(403, 1));
   for (const status of [429, 500, 403]) await assert.rejects(command.get(reference, call), { status });
   assert.equal(seen.requests, 3);
 });
 
-test("a pod can't hold up a command with its own Retry-After", async (t) => {
+it("a pod can't hold up a command with its own Retry-After", async (t) => {
   const { command, seen } = await setUp(t, status(503, 55));
   await assert.rejects(command.proxyPod({ ...map.metadata, port: 1 }, "/status", call), { status: 503 });
   assert.equal(seen.requests, 1);
 });
 
-test("a command repeats a read whose connection broke, but not a write", async (t) => {
+it("a command repeats a read whose connection broke, but not a write", async (t) => {
   const { command, seen } = await setUp(t, hangUp, breakOff, fine, hangUp, fine);
   await command.get(reference, call);
   await assert.rejects(command.create(map, call), { reason: "ConnectionFailed" });
   assert.deepEqual(seen, { requests: 4, waits: [1_000, 1_000] });
 });
 
-test("a log that breaks off over HTTP/2 fails, and is not read twice", async (t) => {
+it("a log that breaks off over HTTP/2 fails, and is not read twice", async (t) => {
   const { command } = await setUp(t, breakOff);
   const lines: string[] = [];
   await assert.rejects(async () => {
@@ -105,19 +105,19 @@ test("a log that breaks off over HTTP/2 fails, and is not read twice", async (t)
   assert.deepEqual(lines, ["first"]);
 });
 
-test("a program's loop gets a 429 at once, and waits by itself", async (t) => {
+it("a program's loop gets a 429 at once, and waits by itself", async (t) => {
   const { program, seen } = await setUp(t, status(429, 1));
   await assert.rejects(program.get(reference, call), { status: 429, retryAfter: 1_000 });
   assert.equal(seen.requests, 1);
 });
 
-test("a refused stream is sent again, a write too", async (t) => {
+it("a refused stream is sent again, a write too", async (t) => {
   const { program, seen } = await setUp(t, refuse, fine);
   await program.create(map, call);
   assert.deepEqual(seen, { requests: 2, waits: [] });
 });
 
-test("a server that refuses every stream is asked with growing pauses, and then given up", async (t) => {
+it("a server that refuses every stream is asked with growing pauses, and then given up", async (t) => {
   const { program, seen } = await setUp(t, refuse);
   await assert.rejects(program.get(reference, call), /REFUSED_STREAM/);
   assert.deepEqual(seen, { requests: 9, waits: [50, 100, 200, 400, 800, 1_600] });

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
-import { describe, test } from "node:test";
+import { describe, it } from "node:test";
 import { decodeText } from "../../../cli/command/readInput.ts";
 
 const text = "kind: Pod # ü\n";
 
 describe("bytes as text", () => {
-  test("are UTF-8, and the same bytes when written", () => {
+  it("are UTF-8, and the same bytes when written", () => {
     for (const given of [text, `\uFEFF${text}`, ""]) {
       const bytes = Buffer.from(given);
       assert.deepEqual(Buffer.from(decodeText("a.yaml", bytes)), bytes);
@@ -20,7 +20,7 @@ describe("bytes as text", () => {
     ["UTF-32", Buffer.from([0xff, 0xfe, 0, 0, 0x61, 0, 0, 0]), /a\.yaml is UTF-32/],
     ["Latin-1", Buffer.from(`a: 1\n${text}`, "latin1"), /a\.yaml, line 2: bytes that are not UTF-8/],
   ] as const)
-    test(`${what} is refused by name`, () => {
+    it(`${what} is refused by name`, () => {
       assert.throws(() => decodeText("a.yaml", bytes), { name: "CommandError", message });
     });
 });

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { request } from "node:http";
 import { text } from "node:stream/consumers";
-import { after, before, describe, test } from "node:test";
+import { after, before, describe, it } from "node:test";
 import { DashboardServer } from "../../../cli/dashboard/DashboardServer.ts";
 import { eventually, patience } from "../../../testkit/time/eventually.ts";
 import { fleetObservation } from "../report/fleetObservation.ts";
@@ -40,7 +40,7 @@ describe("the dashboard's server", () => {
     return { status: incoming.statusCode as number, headers: incoming.headers, body: await text(incoming) };
   }
 
-  test("listens on the loopback interface, and serves the page at its secret URL", async () => {
+  it("listens on the loopback interface, and serves the page at its secret URL", async () => {
     assert.match(server.url, /^http:\/\/127\.0\.0\.1:\d+\/[\w-]{32}\/$/);
     const { body, headers, status } = await ask(new URL(server.url).pathname);
     assert.equal(status, 200);
@@ -49,7 +49,7 @@ describe("the dashboard's server", () => {
     assert.equal(headers["referrer-policy"], "no-referrer");
   });
 
-  test("rejects guessed secrets, foreign host names, writes and invalid URLs", async () => {
+  it("rejects guessed secrets, foreign host names, writes and invalid URLs", async () => {
     const { pathname } = new URL(server.url);
     const guess = `${pathname.slice(0, -2)}${pathname.at(-2) === "A" ? "B" : "A"}/`;
     for (const path of ["/", "/favicon.ico", guess, "//", "http://", "/%"])
@@ -60,14 +60,14 @@ describe("the dashboard's server", () => {
     assert.equal((await ask(`${pathname}other`)).status, 404);
   });
 
-  test("lets an invitation in once", async () => {
+  it("lets an invitation in once", async () => {
     const { pathname } = new URL(server.invite());
     const { headers, status } = await ask(pathname);
     assert.deepEqual([status, headers.location], [303, new URL(server.url).pathname]);
     assert.equal((await ask(pathname)).status, 404);
   });
 
-  test("sends each fleet and outage, until the page is closed", async () => {
+  it("sends each fleet and outage, until the page is closed", async () => {
     const closing = new AbortController();
     const response = await fetch(`${server.url}events`, { signal: closing.signal });
     let received = "";
@@ -83,7 +83,7 @@ describe("the dashboard's server", () => {
     await eventually("nobody watches", patience, () => fleets.watchers.size === 0);
   });
 
-  test("serves a pod's history with visible control characters, and refuses other names", async () => {
+  it("serves a pod's history with visible control characters, and refuses other names", async () => {
     const { pathname } = new URL(server.url);
     const podHistory = await ask(`${pathname}story?pod=validators/core-000-0`);
     assert.deepEqual([podHistory.status, podHistory.body], [200, '{"lines":[],"gaps":["\\\\u001b[2J"]}']);

@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { it } from "node:test";
 import { FleetWatch } from "../../../cli/dashboard/FleetWatch.ts";
 import { ApiError } from "../../../lib/kube/ApiError.ts";
 import { VirtualClock } from "../../../testkit/time/VirtualClock.ts";
 import { statusObservation } from "../../../testkit/fixtures/statusObservation.ts";
 import { fleetOf } from "../report/fleetOf.ts";
 
-test("a fleet is polled every 5 s while a browser is connected, through an outage", async () => {
+it("a fleet is polled every 5 s while a browser is connected, through an outage", async () => {
   const clock = new VirtualClock();
   const ending = new AbortController();
   const fleet = fleetOf(statusObservation());

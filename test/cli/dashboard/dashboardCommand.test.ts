@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { after, before, describe, test } from "node:test";
+import { after, before, describe, it } from "node:test";
 import type { PodHistory } from "../../../cli/page/Fleet.ts";
 import { runCommandLine } from "../../../cli/runCommandLine.ts";
 import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
@@ -63,7 +63,7 @@ describe("stellar-peers dashboard", () => {
     return /http:\S+/.exec(output)?.[0];
   }
 
-  test("serves the fleet and its pods' histories until Ctrl-C, and ends with 0", async () => {
+  it("serves the fleet and its pods' histories until Ctrl-C, and ends with 0", async () => {
     const { running, terminal } = start("--no-open");
     const url = await eventually("the address", patience, () => addressOf(terminal));
     try {
@@ -82,30 +82,26 @@ describe("stellar-peers dashboard", () => {
     assert.equal(terminal.remarks, "");
   });
 
-  test(
-    "opens a browser with an address that works once",
-    { skip: process.platform !== "linux" },
-    async () => {
-      const none = start();
-      await eventually("it says that there is none", patience, () =>
-        none.terminal.remarks.startsWith("No browser"),
-      );
-      none.terminal.interruption.abort();
-      assert.equal(await none.running, 0);
-      await writeFile(join(directory, "xdg-open"), '#!/bin/sh\necho "$1" >"$OUT"\n', { mode: 0o755 });
-      const { running, terminal } = start();
-      const opened = await eventually("it is opened", patience, async () =>
-        (await readFile(join(directory, "opened"), "utf8")).trim(),
-      );
-      const { redirected, url } = await fetch(opened);
-      assert.deepEqual([redirected, url], [true, await addressOf(terminal)]);
-      assert.equal((await fetch(opened)).status, 404);
-      terminal.interruption.abort();
-      assert.equal(await running, 0);
-    },
-  );
+  it("opens a browser with an address that works once", { skip: process.platform !== "linux" }, async () => {
+    const none = start();
+    await eventually("it says that there is none", patience, () =>
+      none.terminal.remarks.startsWith("No browser"),
+    );
+    none.terminal.interruption.abort();
+    assert.equal(await none.running, 0);
+    await writeFile(join(directory, "xdg-open"), '#!/bin/sh\necho "$1" >"$OUT"\n', { mode: 0o755 });
+    const { running, terminal } = start();
+    const opened = await eventually("it is opened", patience, async () =>
+      (await readFile(join(directory, "opened"), "utf8")).trim(),
+    );
+    const { redirected, url } = await fetch(opened);
+    assert.deepEqual([redirected, url], [true, await addressOf(terminal)]);
+    assert.equal((await fetch(opened)).status, 404);
+    terminal.interruption.abort();
+    assert.equal(await running, 0);
+  });
 
-  test("says what is wrong with a port, and fails as status does where there is no API server", async () => {
+  it("says what is wrong with a port, and fails as status does where there is no API server", async () => {
     const { port } = new URL(server.url);
     const taken = start("--no-open", "--port", port);
     assert.equal(await taken.running, 1);

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { it } from "node:test";
 import type { ClusterApi } from "../../../cli/cluster/openCluster.ts";
 import { observeHistory } from "../../../cli/dashboard/observeHistory.ts";
 import { ApiError } from "../../../lib/kube/ApiError.ts";
@@ -11,7 +11,7 @@ function logLine(second: number, level: string, msg: string): string {
   return JSON.stringify({ time: `2026-03-01T00:00:0${second}.500Z`, level, event: "core.waiting", msg });
 }
 
-test("a pod's history is the agent's log and the pod's Events, the newest first", async () => {
+it("a pod's history is the agent's log and the pod's Events, the newest first", async () => {
   const asked: unknown[] = [];
   const api = {
     async *lines({ path, query }: { path: string; query: object }) {
@@ -46,7 +46,7 @@ test("a pod's history is the agent's log and the pod's Events, the newest first"
   ]);
 });
 
-test("names a part of the history that is forbidden, and still reads the other", async () => {
+it("names a part of the history that is forbidden, and still reads the other", async () => {
   const forbidden = new ApiError({ status: 403, reason: "Forbidden", message: "may not list events" });
   const api = {
     async *lines() {

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { after, afterEach, before, describe, test } from "node:test";
+import { after, afterEach, before, describe, it } from "node:test";
 import { pathToFileURL } from "node:url";
 import { type Browser, type BrowserContextOptions, chromium, type Page } from "playwright-core";
 import { DashboardServer } from "../../../cli/dashboard/DashboardServer.ts";
@@ -79,7 +79,7 @@ async function see(page: Page, text: string): Promise<void> {
 const suite = "the page in a browser";
 
 // A skipped suite does not appear in the test counts.
-if (skip) test(suite, { skip });
+if (skip) it(suite, { skip });
 else describe(suite, pageTests);
 
 function pageTests(): void {
@@ -138,7 +138,7 @@ function pageTests(): void {
     return visit(pathToFileURL(file).href);
   }
 
-  test("shows one that fails among 300 first, by name, with what it lacks", async () => {
+  it("shows one that fails among 300 first, by name, with what it lacks", async () => {
     const page = await open(failingAmong(300, 204));
     const first = await page.locator("#validators tbody tr").first().innerText();
     assert.match(first, /^core-204\s+validators\s+without peers\s+0 of 8/);
@@ -146,7 +146,7 @@ function pageTests(): void {
     assert.deepEqual(labels, ["core-204", "★"], "and the legend's star");
   });
 
-  test("supports the keyboard: filter, rows, one validator's history, and back", async () => {
+  it("supports the keyboard: filter, rows, one validator's history, and back", async () => {
     const page = await open(failingAmong(40, 17));
     for (const key of ["/", "1", "2", "ArrowDown", "Enter"]) await page.keyboard.press(key);
     await see(page, "core.waiting");
@@ -158,7 +158,7 @@ function pageTests(): void {
     assert.equal(await page.locator(":focus").textContent(), "core-012", "where it was");
   });
 
-  test("keeps the reader's place during updates", async () => {
+  it("keeps the reader's place during updates", async () => {
     const fleet = failingAmong(40, 17);
     const page = await open(fleet);
     const places = "[...document.querySelectorAll('.validator')].map((one) => one.getAttribute('transform'))";
@@ -174,7 +174,7 @@ function pageTests(): void {
     assert.match(await page.evaluate("getSelection().toString()"), /^core-\d+/);
   });
 
-  test("shows the last state and its age during an outage, and recovers", async () => {
+  it("shows the last state and its age during an outage, and recovers", async () => {
     const fleet = failingAmong(3, -1);
     const page = await open(fleet);
     await see(page, "live, ");
@@ -187,7 +187,7 @@ function pageTests(): void {
     assert.equal(await page.locator("#outage").textContent(), "");
   });
 
-  test("takes hostile names and logs for text", async () => {
+  it("takes hostile names and logs for text", async () => {
     const fleet = failingAmong(3, -1);
     const usual = podHistory;
     podHistory = historyOf(attack);
@@ -206,7 +206,7 @@ function pageTests(): void {
     assert.equal(await report.locator("img").count(), 0);
   });
 
-  test("is as good in light and dark, with a name for everything that can be used", async () => {
+  it("is as good in light and dark, with a name for everything that can be used", async () => {
     const page = await open(failingAmong(40, 17));
     for (const colorScheme of ["light", "dark"] as const)
       for (const hash of ["", "#validators/core-017"]) {
@@ -226,7 +226,7 @@ function pageTests(): void {
     );
   });
 
-  test("names its context and cluster, and shows validators that are suspended or not listed", async () => {
+  it("names its context and cluster, and shows validators that are suspended or not listed", async () => {
     const page = await open(fleetOf(withAbsentNodes(fleetObservation(3, 0))));
     assert.match(await page.locator("header").innerText(), /context production, cluster eu-west-1/);
     assert.match(await page.title(), /^production: 1 problem/);
@@ -234,7 +234,7 @@ function pageTests(): void {
     assert.match(rows.join("\n"), /^new\s+validators\s+not in the list\s+resting\s+validators\s+suspended/);
   });
 
-  test("puts findings first, and never scrolls sideways, even with the longest names", async () => {
+  it("puts findings first, and never scrolls sideways, even with the longest names", async () => {
     const long = "n".repeat(63);
     const usual = failingAmong(40, 17);
     const networks = usual.networks.map((network) => ({
@@ -267,13 +267,13 @@ function pageTests(): void {
     }
   });
 
-  test("works as a file, without any requests", async () => {
+  it("works as a file, without any requests", async () => {
     const page = await openReport(failingAmong(3, -1));
     await see(page, "as of 2026-03-01 00:00:10 UTC");
     assert.equal(await page.locator(".validator").count(), 3);
   });
 
-  test("says what to do where there is no validator", async () => {
+  it("says what to do where there is no validator", async () => {
     const nobody = { list: { state: "absent" }, agents: new Map(), pods: { state: "absent" } } as const;
     const page = await open(fleetOf(statusObservation(nobody)));
     await see(page, "No validators yet");
@@ -302,5 +302,5 @@ function pageTests(): void {
       await writeFile(`docs/pictures/${name}.png`, picture);
     }
   };
-  if (isDrawing) test("is drawn for docs/cli.md", drawPictures);
+  if (isDrawing) it("is drawn for docs/cli.md", drawPictures);
 }

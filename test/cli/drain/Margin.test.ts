@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { it } from "node:test";
 import * as fc from "fast-check";
 import { Margin } from "../../../cli/drain/Margin.ts";
 import { largestQuorum, type QuorumSet } from "../../../lib/contract/QuorumSet.ts";
@@ -18,7 +18,7 @@ const quorumSet = fc
     return of(1 + (second % members.length), ...members);
   });
 
-test("what a margin allows leaves every other validator its quorum, as brute force finds", () => {
+it("what a margin allows leaves every other validator its quorum, as brute force finds", () => {
   const limits = fc.tuple(fc.nat(3), fc.nat(3));
   const sets = fc.array(quorumSet, { minLength: 1, maxLength: 3 });
   fc.assert(
@@ -45,7 +45,7 @@ test("what a margin allows leaves every other validator its quorum, as brute for
   );
 });
 
-test("a margin is as wide as the quorum sets allow", () => {
+it("a margin is as wide as the quorum sets allow", () => {
   const spare = (set: QuorumSet, own: string) => new Margin(Array.from(own, (key) => ({ key, set }))).spare;
   assert.equal(spare(of(1, "a"), "a"), 0);
   assert.equal(spare(of(3, ..."abc".split("")), "abc"), 0);

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { describe, test } from "node:test";
+import { describe, it } from "node:test";
 import { namesIn } from "../../../cli/bug-report/namesIn.ts";
 import { nameReplacer } from "../../../cli/bug-report/redact.ts";
 import { assessDrain } from "../../../cli/drain/assessDrain.ts";
@@ -46,7 +46,7 @@ function printedBudgets(text: string): readonly Budget[] {
 }
 
 describe("four validators that need three", () => {
-  test("are unsafe and concentrated on one node without a budget or readiness", () => {
+  it("are unsafe and concentrated on one node without a budget or readiness", () => {
     const pods = letters.map((name) => validator(name, { node: "one", readiness: false }));
     const { found, text } = assess(drainFleet(pods, threeOfFour));
     assert.deepEqual(found, ["unsafe", "drain-unsafe", "validators-concentrated"]);
@@ -61,7 +61,7 @@ describe("four validators that need three", () => {
     });
   });
 
-  test("are safe with readiness and a budget that allows one eviction, however it is written", () => {
+  it("are safe with readiness and a budget that allows one eviction, however it is written", () => {
     for (const spec of [
       { minAvailable: 3 },
       { minAvailable: "60%" },
@@ -73,14 +73,14 @@ describe("four validators that need three", () => {
       ]);
   });
 
-  test("are unsafe with the right budget alone, and get no second one", () => {
+  it("are unsafe with the right budget alone, and get no second one", () => {
     const pods = letters.map((name) => validator(name, { readiness: false }));
     const { found, text } = assess(drainFleet(pods, threeOfFour, { budgets }));
     assert.deepEqual(found, ["unsafe", "drain-unsafe"]);
     assert.doesNotMatch(text, /kubectl apply/);
   });
 
-  test("get a budget in place of one that allows too much, or of two that block each other", () => {
+  it("get a budget in place of one that allows too much, or of two that block each other", () => {
     const lax = assess(
       drainFleet(four, threeOfFour, { budgets: seen(budget("lax", { maxUnavailable: "30%" })) }),
     );
@@ -94,14 +94,14 @@ describe("four validators that need three", () => {
     assert.match(twice.text, /two budgets can't be evicted.*delete pdb x && .*delete pdb y$/);
   });
 
-  test("keep a budget that also protects other pods", () => {
+  it("keep a budget that also protects other pods", () => {
     const wide = { ...budget("wide", { minAvailable: 3 }), status: { expectedPods: 6 } } as Budget;
     const { text } = assess(drainFleet(four, threeOfFour, { budgets: seen(wide) }));
     assert.match(text, /allows 3 evictions.*take the validators out of the selector of stellar\/wide/);
     assert.doesNotMatch(text, /delete pdb/);
   });
 
-  test("get no budget beside the operator's, but the command that moves them", () => {
+  it("get no budget beside the operator's, but the command that moves them", () => {
     const own = letters.map((app) =>
       budget(
         app,
@@ -114,7 +114,7 @@ describe("four validators that need three", () => {
     assert.match(text, /the operator's budgets.*rollout --restart --node NODE --disable-eviction$/);
   });
 
-  test("in two namespaces get budgets that hold a drain, since each would allow an eviction", () => {
+  it("in two namespaces get budgets that hold a drain, since each would allow an eviction", () => {
     const pods = letters.map((name, at) => validator(name, { namespace: at < 2 ? "one" : "two" }));
     const { text } = assess(drainFleet(pods, threeOfFour));
     assert.match(text, /rollout --restart --node NODE/);
@@ -129,7 +129,7 @@ describe("four validators that need three", () => {
     ]);
   });
 
-  test("get a budget that leaves out a watcher and another network", () => {
+  it("get a budget that leaves out a watcher and another network", () => {
     const pods = [...four, validator("watcher"), validator("alone")];
     const sets = (name: string) => (name === "alone" ? of(1, name) : threeOfFour);
     const [printed] = printedBudgets(assess(drainFleet(pods, sets)).text);
@@ -138,7 +138,7 @@ describe("four validators that need three", () => {
     ]);
   });
 
-  test("are concentrated in a zone that holds two", () => {
+  it("are concentrated in a zone that holds two", () => {
     const nodes = ["east", "east", "west", "north"].map((zone, at) => ({
       apiVersion: "v1",
       kind: "Node",
@@ -150,7 +150,7 @@ describe("four validators that need three", () => {
   });
 });
 
-test("organizations in namespaces of their own are safe with the printed budget for each", () => {
+it("organizations in namespaces of their own are safe with the printed budget for each", () => {
   const organizations = ["abc", "def", "ghi"].map((own) => own.split(""));
   const pods = organizations.flatMap((own) =>
     own.map((name) => validator(name, { namespace: own.join("") })),
@@ -164,20 +164,20 @@ test("organizations in namespaces of their own are safe with the printed budget 
   assert.deepEqual(assess(drainFleet(pods, set, { budgets: seen(...printed) })).found, ["safe"]);
 });
 
-test("three that need three are told that no budget helps", () => {
+it("three that need three are told that no budget helps", () => {
   const { found, text } = assess(drainFleet(four.slice(0, 3), of(3, "a", "b", "c")));
   assert.deepEqual(found, ["unsafe", "drain-unsafe"]);
   assert.match(text, /can spare none.*add validators/);
 });
 
 describe("a drain is unknown, and no budget is printed,", () => {
-  test("while a validator's quorum set is unknown", () => {
+  it("while a validator's quorum set is unknown", () => {
     const { found, text } = assess(drainFleet(four, (name) => (name === "d" ? undefined : threeOfFour)));
     assert.deepEqual(found, ["unknown"]);
     assert.match(text, /no agent reports the quorum set of stellar\/d/);
   });
 
-  test("if -n hides validators", () => {
+  it("if -n hides validators", () => {
     const peers = [
       { namespace: "other", name: "d", nodeId: "d", peerString: "", planned: true, state: "connected" },
     ];
@@ -188,7 +188,7 @@ describe("a drain is unknown, and no budget is printed,", () => {
   });
 
   for (const status of [403, 500])
-    test(`if the server answers ${status} for budgets and nodes`, async () => {
+    it(`if the server answers ${status} for budgets and nodes`, async () => {
       const list = () => Promise.reject(new ApiError({ status, reason: "Failure", message: "no" }));
       const { found, text } = assess(
         drainFleet(four, threeOfFour, await observeDrain({ list }, four, neverAborted)),
@@ -198,7 +198,7 @@ describe("a drain is unknown, and no budget is printed,", () => {
     });
 });
 
-test("validators without readiness are unsafe even if the budgets can't be read", () => {
+it("validators without readiness are unsafe even if the budgets can't be read", () => {
   const pods = letters.map((name) => validator(name, { readiness: false }));
   const { found, text } = assess(
     drainFleet(pods, threeOfFour, { budgets: { state: "unknown", detail: "no" } }),
@@ -207,7 +207,7 @@ test("validators without readiness are unsafe even if the budgets can't be read"
   assert.doesNotMatch(text, /kubectl apply/);
 });
 
-test("a bug report replaces the names that the notes print", () => {
+it("a bug report replaces the names that the notes print", () => {
   const pods = letters.map((name) => validator(name, { labels: { "acme.example/tier": "acme-gold" } }));
   const nodes = pods.map(({ spec }) => ({
     apiVersion: "v1",
@@ -221,7 +221,7 @@ test("a bug report replaces the names that the notes print", () => {
   assert.doesNotMatch(nameReplacer(namesIn(fleet, [], [], [text]))(text), /acme/);
 });
 
-test("a Service is noted only if it leads to a validator's peer port and waits for readiness", () => {
+it("a Service is noted only if it leads to a validator's peer port and waits for readiness", () => {
   const service = (name: string, spec: object): Service => ({
     apiVersion: "v1",
     kind: "Service",
@@ -241,7 +241,7 @@ test("a Service is noted only if it leads to a validator's peer port and waits f
   assert.match(text, /kubectl -n stellar patch service plain named -p/);
 });
 
-test("a pod that asks for readiness beside a mesh's proxy is noted, unless it has a probe of its own", () => {
+it("a pod that asks for readiness beside a mesh's proxy is noted, unless it has a probe of its own", () => {
   const isNoted = (readiness: string, proxy: object, path = "/") => {
     const pod = validator("a", { readiness: false });
     const probed = { name: "other", readinessProbe: { httpGet: { path, port: 11_627 } } };
@@ -263,7 +263,7 @@ test("a pod that asks for readiness beside a mesh's proxy is noted, unless it ha
   );
 });
 
-test("an OrderedReady StatefulSet with readiness is noted if its first pod needs the others", () => {
+it("an OrderedReady StatefulSet with readiness is noted if its first pod needs the others", () => {
   const names = ["v-0", "v-1", "v-2", "v-3"];
   const isNoted = (
     set = of(3, ...names),

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { before, describe, test } from "node:test";
+import { before, describe, it } from "node:test";
 import { openCluster } from "../../../cli/cluster/openCluster.ts";
 import type { Finding } from "../../../cli/findings/Finding.ts";
 import { runCommandLine } from "../../../cli/runCommandLine.ts";
@@ -83,7 +83,7 @@ describe("the notes on a drain, on a real API server", { skip: control.skip }, (
     );
   });
 
-  test("check --pre and explain note a Service until the printed patch is applied", async () => {
+  it("check --pre and explain note a Service until the printed patch is applied", async () => {
     const noted = async () =>
       (await Promise.all([output("check", "--pre"), output("explain", "a"), output("explain", "c")])).map(
         (text) => text.includes("note peer-service-needs-ready"),
@@ -93,7 +93,7 @@ describe("the notes on a drain, on a real API server", { skip: control.skip }, (
     assert.deepEqual(await noted(), [false, false, false]);
   });
 
-  test("a user who may list only pods is told what could not be seen, in no finding", async () => {
+  it("a user who may list only pods is told what could not be seen, in no finding", async () => {
     await control.kubectl(["-n", namespace, "create", "role", "pods", "--verb=list", "--resource=pods"]);
     await control.kubectl(["-n", namespace, "create", "rolebinding", "pods", "--role=pods", "--user=guest"]);
     const { drains, findings } = await eventually("the role takes effect", patience, async () => {
@@ -109,7 +109,7 @@ describe("the notes on a drain, on a real API server", { skip: control.skip }, (
     assert.doesNotMatch(JSON.stringify(findings), /\b(poddisruptionbudgets?|nodes|services)\b/i);
   });
 
-  test("the printed budget replaces two that block each other, and lets one validator go", async () => {
+  it("the printed budget replaces two that block each other, and lets one validator go", async () => {
     const verdicts = async () => (await readStatus()).drains?.map(({ verdict }) => verdict);
     assert.deepEqual(await verdicts(), ["unsafe"]);
     await follow("drain-unsafe");

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { describe, test } from "node:test";
+import { describe, it } from "node:test";
 import { explainPod } from "../../../cli/explain/explainPod.ts";
 import type { PodObservation } from "../../../cli/explain/observePods.ts";
 import { renderExplanations } from "../../../cli/explain/renderExplanation.ts";
@@ -38,7 +38,7 @@ const injected = livePod({
   status: { containerStatuses: [{ ...agentStatus, state: { running: {} } }] },
 });
 
-test("reports a pod that the webhook configuration's own objectSelector leaves out", () => {
+it("reports a pod that the webhook configuration's own objectSelector leaves out", () => {
   const objectSelector = { matchExpressions: [{ key: "batch", operator: "DoesNotExist" }] };
   const installations = seen(installation({ objectSelector }));
   const live = withLabels({ [labels.nodeType]: "Validator", batch: "yes" });
@@ -48,12 +48,12 @@ test("reports a pod that the webhook configuration's own objectSelector leaves o
 });
 
 describe("a pod with an agent", () => {
-  test("is injected, by the version on it", () => {
+  it("is injected, by the version on it", () => {
     const { verdict, version, mode, findings } = explainPod(podObservation({ live: injected }));
     assert.deepEqual([verdict, version, mode, findings], ["injected", "1.2.3", "container", []]);
   });
 
-  test("as a native sidecar", () => {
+  it("as a native sidecar", () => {
     const live = {
       ...injected,
       spec: { containers: [{ name: "core" }], initContainers: [{ name: "peer-agent" }] },
@@ -61,7 +61,7 @@ describe("a pod with an agent", () => {
     assert.equal(explainPod(podObservation({ live })).mode, "native");
   });
 
-  test("of another version than the webhook", () => {
+  it("of another version than the webhook", () => {
     const metadata = { ...injected.metadata, annotations: { [annotations.injectedVersion]: "1.0.0" } };
     const { findings } = explainPod(podObservation({ live: { ...injected, metadata } }));
     assert.deepEqual(findings, [
@@ -75,7 +75,7 @@ describe("a pod with an agent", () => {
     ]);
   });
 
-  test("that has IPv6 alone, which Core does not dial", () => {
+  it("that has IPv6 alone, which Core does not dial", () => {
     const withAddresses = (...ips: readonly string[]) => ({
       ...injected,
       status: { ...injected.status, podIPs: ips.map((ip) => ({ ip })) },
@@ -86,7 +86,7 @@ describe("a pod with an agent", () => {
     assert.deepEqual(of(), []);
   });
 
-  test("that can't start, because of its image or by itself", () => {
+  it("that can't start, because of its image or by itself", () => {
     const waiting = { reason: "ImagePullBackOff", message: "no such image" };
     const image = {
       ...injected,
@@ -106,19 +106,19 @@ describe("a pod with an agent", () => {
     assert.match(failure?.action ?? "", /logs core-0 -c peer-agent/);
   });
 
-  test("in a namespace that is no longer enabled", () => {
+  it("in a namespace that is no longer enabled", () => {
     const namespace = { state: "seen", value: namespaceObject({}) } as const;
     assert.deepEqual(codes(podObservation({ live: injected, namespace })), ["warning injection-ended"]);
   });
 
-  test("and a label that only says so is not enough", () => {
+  it("and a label that only says so is not enough", () => {
     const live = { ...injected, spec: { containers: [{ name: "core" }] } };
     assert.equal(explainPod(podObservation({ live })).verdict, "not-injected");
   });
 });
 
 describe("a pod without an agent", () => {
-  test("in a namespace without the label", () => {
+  it("in a namespace without the label", () => {
     const namespace = { state: "seen", value: namespaceObject({}) } as const;
     const explanation = explainPod(podObservation({ namespace }));
     assert.equal(explanation.reason, "namespace-not-enabled");
@@ -128,7 +128,7 @@ describe("a pod without an agent", () => {
     );
   });
 
-  test("by each of its own rules", () => {
+  it("by each of its own rules", () => {
     const cases = [
       [withLabels({}), "note not-a-validator"],
       [withLabels({ [labels.injection]: "disabled" }), "note pod-disabled"],
@@ -139,7 +139,7 @@ describe("a pod without an agent", () => {
     for (const [live, finding] of cases) assert.deepEqual(codes(podObservation({ live })), [finding]);
   });
 
-  test("because of its namespace's limits, not counting a live pod's own usage", () => {
+  it("because of its namespace's limits, not counting a live pod's own usage", () => {
     const resources = { limits: { cpu: "1", memory: "1Gi" } };
     const container: { readonly name: string } = Object.assign({ name: "core" }, { resources });
     const live = livePod({ spec: { containers: [container] } });
@@ -161,14 +161,14 @@ describe("a pod without an agent", () => {
     assert.deepEqual(codes(manifest({ limits: hidden })), ["unknown not-visible"]);
   });
 
-  test("by the settings that the webhook's Deployment has", () => {
+  it("by the settings that the webhook's Deployment has", () => {
     const live = livePod({ annotations: { [annotations.reload]: "x" } });
     const strict = seen(installation({ environment: { REJECT_INVALID: "true" } }));
     const [finding] = explainPod(podObservation({ live, installations: strict })).findings;
     assert.match(finding?.detail ?? "", /^the webhook denies it: /);
   });
 
-  test("older than its namespace's label", () => {
+  it("older than its namespace's label", () => {
     const namespace = { state: "seen", value: namespaceObject(undefined, "2026-03-01T00:00:00Z") } as const;
     assert.deepEqual(explainPod(podObservation({ namespace })).findings, [
       {
@@ -181,19 +181,19 @@ describe("a pod without an agent", () => {
     ]);
   });
 
-  test("older than the webhook", () => {
+  it("older than the webhook", () => {
     const live = livePod({ creationTimestamp: "2025-12-31T00:00:00Z" });
     const namespace = { state: "seen", value: namespaceObject(undefined, "2025-06-01T00:00:00Z") } as const;
     assert.deepEqual(codes(podObservation({ live, namespace })), ["problem created-before-webhook"]);
   });
 
-  test("that nothing else explains, as far as the webhook can be seen", () => {
+  it("that nothing else explains, as far as the webhook can be seen", () => {
     assert.deepEqual(codes(podObservation()), ["problem webhook-was-away"]);
     const installations = { state: "unknown", detail: "forbidden" } as const;
     assert.deepEqual(codes(podObservation({ installations })), ["unknown not-visible"]);
   });
 
-  test("how it is restarted depends on who made it", () => {
+  it("how it is restarted depends on who made it", () => {
     const action = (owner: readonly { kind: string; name: string; controller: boolean }[]) => {
       const ownerReferences = owner.map((one) => ({ apiVersion: "v1", uid: "1", ...one }));
       return explainPod(podObservation({ live: livePod({ ownerReferences }) })).findings[0]?.action ?? "";
@@ -214,7 +214,7 @@ describe("where the API server injects", () => {
   };
   const installations = seen(installation({ policyAlone: true }));
 
-  test("reports why the policy leaves a pod out, and what the webhook would do", () => {
+  it("reports why the policy leaves a pod out, and what the webhook would do", () => {
     const live = livePod({ annotations: { [annotations.agentCpuRequest]: "20m" } });
     const observed = podObservation({ live, limits: limits("4Gi") });
     assert.deepEqual(codes(observed), ["problem webhook-was-away"]);
@@ -235,7 +235,7 @@ describe("where the API server injects", () => {
     );
   });
 
-  test("no webhook is blamed for what nothing else explains", () => {
+  it("no webhook is blamed for what nothing else explains", () => {
     assert.deepEqual(codes(podObservation({ installations })), ["problem policy-was-inactive"]);
     const old = livePod({ creationTimestamp: "2025-12-31T00:00:00Z" });
     const namespace = { state: "seen", value: namespaceObject(undefined, "2025-06-01T00:00:00Z") } as const;
@@ -243,7 +243,7 @@ describe("where the API server injects", () => {
     assert.match(finding?.detail ?? "", /the injection policy at 2026-01-01/);
   });
 
-  test("pods get their agent while the Deployment is down", () => {
+  it("pods get their agent while the Deployment is down", () => {
     const down = seen(installation({ policyAlone: true, available: 0 }));
     const { verdict, findings } = explainPod(manifest({ installations: down }));
     assert.equal(verdict, "would-be-injected");
@@ -255,19 +255,19 @@ describe("where the API server injects", () => {
 });
 
 describe("the webhook", () => {
-  test("is missing", () => {
+  it("is missing", () => {
     for (const installations of [seen(), { state: "absent" }] as const)
       assert.equal(explainPod(podObservation({ installations })).reason, "webhook-missing");
   });
 
-  test("has no caBundle, or no replica that is ready", () => {
+  it("has no caBundle, or no replica that is ready", () => {
     const empty = seen(installation({ caBundle: "" }));
     assert.deepEqual(codes(podObservation({ installations: empty })), ["problem ca-bundle-empty"]);
     const down = seen(installation({ available: 0 }));
     assert.deepEqual(codes(podObservation({ installations: down })), ["problem webhook-not-ready"]);
   });
 
-  test("is one replica short: not why a pod has no agent", () => {
+  it("is one replica short: not why a pod has no agent", () => {
     const installations = seen(installation({ available: 1 }));
     assert.deepEqual(codes(podObservation({ installations })), [
       "problem webhook-was-away",
@@ -275,12 +275,12 @@ describe("the webhook", () => {
     ]);
   });
 
-  test("has lost its Deployment", () => {
+  it("has lost its Deployment", () => {
     const installations = seen({ ...installation(), deployment: { state: "absent" } });
     assert.equal(explainPod(podObservation({ installations })).reason, "webhook-not-running");
   });
 
-  test("asks for more labels than the namespace has", () => {
+  it("asks for more labels than the namespace has", () => {
     const installations = seen(installation({ selector: { team: "core" } }));
     const { reason, findings } = explainPod(podObservation({ installations }));
     assert.equal(reason, "namespace-not-selected");
@@ -289,7 +289,7 @@ describe("the webhook", () => {
     assert.equal(explainPod(podObservation({ installations: both })).reason, "webhook-was-away");
   });
 
-  test("and the pod's own age is said beside it, since the pod must be restarted as well", () => {
+  it("and the pod's own age is said beside it, since the pod must be restarted as well", () => {
     const namespace = { state: "seen", value: namespaceObject(undefined, "2026-03-01T00:00:00Z") } as const;
     const installations = seen(installation({ caBundle: "" }));
     assert.deepEqual(codes(podObservation({ namespace, installations })), [
@@ -298,7 +298,7 @@ describe("the webhook", () => {
     ]);
   });
 
-  test("may not be read", () => {
+  it("may not be read", () => {
     const installations = { state: "unknown", detail: "forbidden" } as const;
     assert.deepEqual(codes(manifest({ installations })), ["unknown not-visible"]);
     assert.equal(explainPod(manifest({ installations })).verdict, "would-be-injected");
@@ -306,25 +306,25 @@ describe("the webhook", () => {
 });
 
 describe("a manifest", () => {
-  test("would be injected", () => {
+  it("would be injected", () => {
     const { verdict, version, findings } = explainPod(manifest());
     assert.deepEqual([verdict, version, findings], ["would-be-injected", "1.2.3", []]);
   });
 
-  test("for a namespace that is not there", () => {
+  it("for a namespace that is not there", () => {
     const { reason, findings } = explainPod(manifest({ namespace: { state: "absent" } }));
     assert.equal(reason, "namespace-missing");
     assert.match(findings[0]?.action ?? "", /^kubectl create namespace validators && kubectl label/);
   });
 
-  test("for an unreadable namespace assumes that the namespace is enabled", () => {
+  it("for an unreadable namespace assumes that the namespace is enabled", () => {
     const namespace = { state: "unknown", detail: "forbidden" } as const;
     assert.equal(explainPod(manifest({ namespace })).verdict, "would-be-injected");
     assert.deepEqual(codes(manifest({ namespace })), ["unknown not-visible"]);
   });
 
   for (const { name, pod, context } of goldenCases())
-    test(`golden pod ${name} is explained without surprise`, () => {
+    it(`golden pod ${name} is explained without surprise`, () => {
       const { name: namespaceName, labels: own = { [labels.injection]: "enabled" } } = context.namespace;
       const namespace = { state: "seen", value: namespaceObject(own) } as const;
       const explanation = explainPod(
@@ -335,7 +335,7 @@ describe("a manifest", () => {
     });
 });
 
-test("people read the verdict first, then each finding and what to do", () => {
+it("people read the verdict first, then each finding and what to do", () => {
   const namespace = { state: "seen", value: namespaceObject({}) } as const;
   const live = livePod({ ownerReferences: [] });
   assert.equal(

@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { test } from "node:test";
+import { it } from "node:test";
 import { type FindingCode, findingCodes } from "../../../cli/findings/findingCodes.ts";
 import { pageOf } from "../../../cli/findings/findingPages.ts";
 import { skipReasons } from "../../../lib/inject/InjectionDecision.ts";
 
-test("troubleshooting has every code of the command line, where the link of its finding leads", async () => {
+it("troubleshooting has every code of the command line, where the link of its finding leads", async () => {
   const reference = await readFile(join(import.meta.dirname, "../../../docs/troubleshooting.md"), "utf8");
   const [, table = ""] = /^\| code .*\n((?:\|.*\n)+)/m.exec(reference) ?? [];
   const listed = table.split("\n").flatMap((row) => {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { describe, test } from "node:test";
+import { describe, it } from "node:test";
 import { parse, parseAllDocuments } from "yaml";
 import { injectManifests } from "../../../cli/inject/injectManifests.ts";
 import { injectionContext } from "../../../testkit/fixtures/injectionContext.ts";
@@ -31,7 +31,7 @@ describe("no byte is lost", () => {
     ["blank lines and comments", "\n# a\n\n  # b\n"],
     ["nothing", ""],
   ])
-    test(`where the last key of a document is empty and ${what} follow`, () => {
+    it(`where the last key of a document is empty and ${what} follow`, () => {
       const first = `apiVersion: v1\nkind: Secret\nmetadata:\n  name: keys\ndata:\n${gap}`;
       const text = inject(`${first}---\n${pod}`);
       assert.ok(text.startsWith(`${first}---\n`), text.slice(0, 120));
@@ -39,17 +39,17 @@ describe("no byte is lost", () => {
       assert.deepEqual(kinds, ["Secret", "Pod"]);
     });
 
-  test("with Windows line ends, which added lines have, too", () => {
+  it("with Windows line ends, which added lines have, too", () => {
     const text = inject(pod.replaceAll("\n", "\r\n"));
     assert.doesNotMatch(text, /[^\r]\n/);
     assert.match(text, /name: peer-agent\r\n/);
   });
 
-  test("with a byte-order mark", () => {
+  it("with a byte-order mark", () => {
     assert.ok(inject(`\uFEFF${pod}`).startsWith(`\uFEFF${pod.slice(0, 30)}`));
   });
 
-  test("with a byte-order mark in the middle, where kubectl stops reading, it is an error", () => {
+  it("with a byte-order mark in the middle, where kubectl stops reading, it is an error", () => {
     assert.throws(() => inject(`${pod}\uFEFF---\n${pod}`), /line 11: .*byte-order mark/);
   });
 
@@ -64,20 +64,20 @@ describe("no byte is lost", () => {
     ["lists at their key's indent", pod.replaceAll("\n    -", "\n  -").replace("      image", "    image")],
     ["four spaces", pod.replaceAll(/^( +)/gm, "$1$1").replaceAll("- name", "-   name")],
   ] as const)
-    test(`an empty field is written under, not rewritten: ${what}`, () => {
+    it(`an empty field is written under, not rewritten: ${what}`, () => {
       const text = inject(spec);
       const added = addedLines(spec, text);
       assert.ok(added !== undefined && added.length > 20, text);
       assert.equal(injectManifests(text, options).text, text);
     });
 
-  test("null is replaced by what comes in its place, and nothing else is", () => {
+  it("null is replaced by what comes in its place, and nothing else is", () => {
     const text = inject(`${pod}  volumes: null # none\n`);
     assert.ok(addedLines(`${pod}  volumes:  # none\n`, text));
     assert.match(text, /\n {2}volumes: +# none\n {4}- name: stellar-peers\n/);
   });
 
-  test("a key that is there twice counts as kubectl has it: the last time", () => {
+  it("a key that is there twice counts as kubectl has it: the last time", () => {
     const twice = pod.replace("spec:\n", "spec: {}\nspec:\n");
     const text = inject(twice);
     assert.deepEqual(addedLines(twice, text)?.length !== undefined, true);
@@ -85,7 +85,7 @@ describe("no byte is lost", () => {
     assert.match(text, /name: peer-agent/);
   });
 
-  test("an alias is written out where its anchor grows, and nothing else is", () => {
+  it("an alias is written out where its anchor grows, and nothing else is", () => {
     const text = `apiVersion: v1
 kind: List
 items:
@@ -111,7 +111,7 @@ items:
       assert.ok(result.includes(kept), result);
   });
 
-  test("labels that come by a merge key are written beside it", () => {
+  it("labels that come by a merge key are written beside it", () => {
     const merged = pod.replace(
       "  labels:\n    stellar.org/node-type: Validator\n",
       "  <<: { labels: { stellar.org/node-type: Validator } } # merged\n",
@@ -143,20 +143,20 @@ describe("JSON", () => {
     ["indented by tabs", JSON.stringify(value, null, "\t")],
     ["with Windows line ends", JSON.stringify(value, null, 2).replaceAll("\n", "\r\n")],
   ] as const)
-    test(`comes out as JSON: ${what}`, () => {
+    it(`comes out as JSON: ${what}`, () => {
       const { spec, metadata } = JSON.parse(inject(text)) as typeof value;
       assert.equal(spec.containers.length, 2);
       assert.equal(metadata.managed, "x: y # z");
     });
 
-  test("one object after the other, with no --- between, as kubectl reads it", () => {
+  it("one object after the other, with no --- between, as kubectl reads it", () => {
     const text = inject(
       `${JSON.stringify(value)}\n${JSON.stringify(value, null, 2)}${JSON.stringify(value)}`,
     );
     assert.equal(text.match(/"name":"peer-agent"/g)?.length, 3, text);
   });
 
-  test("in flow style, what is added can be read by kubectl: quoted, all of it", () => {
+  it("in flow style, what is added can be read by kubectl: quoted, all of it", () => {
     const text = inject(
       `apiVersion: v1\nkind: Pod\nmetadata: {name: v-0, labels: {stellar.org/node-type: Validator}}\nspec: {volumes: null, containers: [{name: core, image: core}]}\n`,
     );
@@ -173,7 +173,7 @@ describe("what kubectl does not read as YAML is an error with its line", () => {
     ["a quoted text that goes on at its key's indent", 'a: 1\nb: "x\ny"\n', /line 2: .*indent/],
     ["a text that goes on at its key's indent", "a: 1\nb: x\ny\nz: 1\n", /line 3: /],
   ] as const)
-    test(what, () => {
+    it(what, () => {
       assert.throws(() => inject(text), pattern);
     });
 });

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
-import { describe, test } from "node:test";
+import { describe, it } from "node:test";
 import { parse } from "yaml";
 import { runCommandLine } from "../../../cli/runCommandLine.ts";
 import { RecordedTerminal } from "../../../testkit/programs/RecordedTerminal.ts";
@@ -25,7 +25,7 @@ interface WrittenPod {
 }
 
 describe("inject", () => {
-  test("takes the image and the settings from the command line", async () => {
+  it("takes the image and the settings from the command line", async () => {
     const { code, output, remarks } = await run([
       "-f",
       validator,
@@ -50,7 +50,7 @@ describe("inject", () => {
     assert.equal(remarks, "Pod default/validator: injected, as an ordinary container\n");
   });
 
-  test("says why a pod is left alone, by the version of the server", async () => {
+  it("says why a pod is left alone, by the version of the server", async () => {
     const pod =
       "apiVersion: v1\nkind: Pod\nmetadata: {name: a, labels: {stellar.org/node-type: Validator}}\nspec: {restartPolicy: Never, containers: [{name: core}]}\n";
     const old = await run(["-f", "-", "--image", "agent:9", "--server-version", "v1.28.3", "-n", "x"], pod);
@@ -64,7 +64,7 @@ describe("inject", () => {
     assert.match(current.remarks, /injected, as a native sidecar/);
   });
 
-  test("writes nothing when the webhook would deny a pod", async () => {
+  it("writes nothing when the webhook would deny a pod", async () => {
     const file = join(golden, "annotation-wrong-rejected/pod.yaml");
     const { code, output, remarks } = await run([
       "-f",
@@ -91,18 +91,18 @@ describe("inject", () => {
     ["mem128m", /injected.*\nwarning: .*agent-memory-limit is "128m".*did you mean 128Mi\?/],
     ["mesh-without-exclusion", /injected.*\nwarning: .*excludeInboundPorts.*excludeOutboundPorts/],
   ] as const)
-    test(`injects ${name}.yaml, also with --strict`, async () => {
+    it(`injects ${name}.yaml, also with --strict`, async () => {
       const { code, remarks } = await run([...typed(name), "--strict"]);
       assert.equal(code, 0);
       assert.match(remarks, said);
     });
 
-  test("takes Core's ports from the ports that the pod declares", async () => {
+  it("takes Core's ports from the ports that the pod declares", async () => {
     const { output } = await run(typed("declared-core-ports"));
     assert.match(output, /http:\/\/127\.0\.0\.1:11726[^]*CORE_PEER_PORT\W+value\W+11725/);
   });
 
-  test("names an unquoted number and says to quote it; only --strict makes that a failure", async () => {
+  it("names an unquoted number and says to quote it; only --strict makes that a failure", async () => {
     const { code, remarks } = await run(typed("unquoted"));
     assert.equal(code, 0);
     assert.match(
@@ -113,7 +113,7 @@ describe("inject", () => {
     assert.deepEqual([strict.code, strict.output], [1, ""]);
   });
 
-  test("--strict passes pods that ask for no agent or have one", async () => {
+  it("--strict passes pods that ask for no agent or have one", async () => {
     for (const name of ["already-injected", "label-disabled", "node-type-horizon"]) {
       const { code, remarks } = await run([
         "-f",
@@ -126,7 +126,7 @@ describe("inject", () => {
     }
   });
 
-  test("settings are read like annotations", async () => {
+  it("settings are read like annotations", async () => {
     const { remarks, output } = await run([
       ...typed("debug"),
       "--set=AGENT_RELOAD=Off",
@@ -136,7 +136,7 @@ describe("inject", () => {
     assert.equal(output, (await run([...typed("debug"), "--set=AGENT_RELOAD=off"])).output);
   });
 
-  test("keeps a high limit", async () => {
+  it("keeps a high limit", async () => {
     const pod = JSON.stringify({
       apiVersion: "v1",
       kind: "Pod",
@@ -170,13 +170,13 @@ describe("inject", () => {
     ["an unknown option", ["--nope"], /--nope/],
   ];
   for (const [what, args, message] of wrong)
-    test(`${what} is wrong usage`, async () => {
+    it(`${what} is wrong usage`, async () => {
       const { code, output, remarks } = await run(args);
       assert.deepEqual([code, output], [2, ""]);
       assert.match(remarks, message);
     });
 
-  test("a file that is not there is a failure", async () => {
+  it("a file that is not there is a failure", async () => {
     const { code, remarks } = await run(["-f", "no-such-file.yaml", "--image", "a:1"]);
     assert.equal(code, 1);
     assert.match(remarks, /^error: can't read no-such-file\.yaml/);

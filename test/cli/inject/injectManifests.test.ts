@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { describe, test } from "node:test";
+import { describe, it } from "node:test";
 import * as fc from "fast-check";
 import { parse, parseAllDocuments, stringify } from "yaml";
 import { injectManifests } from "../../../cli/inject/injectManifests.ts";
@@ -37,7 +37,7 @@ function actions(text: string): readonly string[] {
 
 describe("pods come out as from the webhook", () => {
   for (const { name, directory, context } of goldenCases()) {
-    test(`golden pod ${name}`, () => {
+    it(`golden pod ${name}`, () => {
       const { name: namespace, labels: known } = context.namespace;
       const declared =
         known === undefined
@@ -52,7 +52,7 @@ describe("pods come out as from the webhook", () => {
     });
   }
 
-  test("any pod, in any style of YAML", () => {
+  it("any pod, in any style of YAML", () => {
     const styles = fc.record({
       collectionStyle: fc.constantFrom("any" as const, "flow" as const),
       indentSeq: fc.boolean(),
@@ -80,7 +80,7 @@ function sorted(value: unknown): unknown {
 }
 
 describe("which objects have pods", () => {
-  test("workloads of every kind", () => {
+  it("workloads of every kind", () => {
     const cron = `apiVersion: batch/v1\nkind: CronJob\nmetadata: {name: f}\nspec:\n  jobTemplate:\n    spec:\n      template:\n${validator.replaceAll(/^/gm, "    ").trimEnd()}\n`;
     const job = workload("Job", "e")
       .replace("apps/v1", "batch/v1")
@@ -99,19 +99,19 @@ describe("which objects have pods", () => {
     );
   });
 
-  test("what is injected once stays as it is the second time", () => {
+  it("what is injected once stays as it is the second time", () => {
     const { text } = injectManifests(workload("StatefulSet", "a"), options);
     assert.equal(injectManifests(text, options).text, text);
     assert.deepEqual(actions(text), ["StatefulSet a already-injected"]);
   });
 
-  test("Lists, and kinds of the same name in other groups", () => {
+  it("Lists, and kinds of the same name in other groups", () => {
     const item = workload("Deployment", "a").trimEnd().replaceAll("\n", "\n    ");
     assert.deepEqual(actions(`apiVersion: v1\nkind: List\nitems:\n  - ${item}\n`), ["Deployment a inject"]);
     assert.deepEqual(actions(workload("Deployment", "a").replace("apps/v1", "example.org/v1")), []);
   });
 
-  test("a namespace is enabled unless the stream says otherwise, before or after", () => {
+  it("a namespace is enabled unless the stream says otherwise, before or after", () => {
     const namespace = `apiVersion: v1\nkind: Namespace\nmetadata:\n  name: dark\n`;
     const text = [workload("StatefulSet", "a", "dark"), namespace, workload("StatefulSet", "b")].join(
       "---\n",
@@ -121,7 +121,7 @@ describe("which objects have pods", () => {
     assert.deepEqual(actions(lit), ["StatefulSet a inject", "StatefulSet b inject"]);
   });
 
-  test("a template that is no pod is left alone, with the reason", () => {
+  it("a template that is no pod is left alone, with the reason", () => {
     assert.deepEqual(actions("apiVersion: apps/v1\nkind: StatefulSet\nspec: {}\n"), [
       "StatefulSet (no name) malformed-pod",
     ]);
@@ -129,7 +129,7 @@ describe("which objects have pods", () => {
 });
 
 describe("the text", () => {
-  test("documents without a pod to inject are the same, byte for byte", () => {
+  it("documents without a pod to inject are the same, byte for byte", () => {
     const text = [
       "# first\n\n",
       "%YAML 1.1\n---   # odd\na:   [1,2,   3]\nb: 0644\r\n...\n# between\n---\n---\n",
@@ -140,7 +140,7 @@ describe("the text", () => {
     assert.equal(injectManifests(text, options).text, text);
   });
 
-  test("an injected document only grows", () => {
+  it("an injected document only grows", () => {
     const text = `# head\n---\n${workload("StatefulSet", "a")
       .replace("    spec:\n", "      # about the spec\n    spec: # here\n")
       .replace("core:1\n", "core:1   # an image\n          # after the container\n")}  # end\n---\nb: 1\n`;
@@ -155,7 +155,7 @@ describe("the text", () => {
     assert.deepEqual(remarks, []);
   });
 
-  test("numbers and strings stay what Kubernetes takes them for", () => {
+  it("numbers and strings stay what Kubernetes takes them for", () => {
     const text = workload("StatefulSet", "a").replace(
       "    spec:\n",
       `    spec:\n      securityContext: {}\n      volumes: # null\n      x: [0644, 1_000, 12:30, "yes", 1.10, 9007199254740993]\n`,
@@ -164,7 +164,7 @@ describe("the text", () => {
     assert.match(result, /x: \[ ?0644, 1_000, 12:30, "yes", 1\.10, 9007199254740993 ?\]/);
   });
 
-  test("one pod of two that share an anchor is injected without the other", () => {
+  it("one pod of two that share an anchor is injected without the other", () => {
     const text = `apiVersion: v1
 kind: List
 items:
@@ -189,7 +189,7 @@ items:
     assert.deepEqual(remarks, []);
   });
 
-  test("JSON stays JSON", () => {
+  it("JSON stays JSON", () => {
     const pod = {
       apiVersion: "v1",
       kind: "Pod",
@@ -205,7 +205,7 @@ items:
     ["an anchor that is not there", `a: 1\n---\nb: *c\n`, 2],
     ["an anchor within itself", `a: 1\n---\nb: &b [*b]\n`, 2],
   ] as const)
-    test(`${what} is an error with its line`, () => {
+    it(`${what} is an error with its line`, () => {
       assert.throws(() => injectManifests(text, options), {
         name: "CommandError",
         message: new RegExp(`^test\\.yaml, line ${line}: .*; correct the YAML`),

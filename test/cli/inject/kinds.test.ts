@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { describe, test } from "node:test";
+import { describe, it } from "node:test";
 import { stringify } from "yaml";
 import { injectManifests } from "../../../cli/inject/injectManifests.ts";
 import { injectionContext } from "../../../testkit/fixtures/injectionContext.ts";
@@ -24,7 +24,7 @@ describe("objects with a pod template", () => {
     ["apps.openshift.io/v1", "DeploymentConfig", { spec: { template } }],
     ["apps.kruise.io/v1beta1", "StatefulSet", { spec: { template } }],
   ] as const)
-    test(`of kind ${kind} are injected`, () => {
+    it(`of kind ${kind} are injected`, () => {
       const { text, reports, remarks } = inject(apiVersion, kind, fields);
       assert.deepEqual(
         reports.map(({ decision }) => decision.action),
@@ -46,14 +46,14 @@ describe("objects with a pod template", () => {
       "spec.workloadRef",
     ],
   ] as const)
-    test(`at ${where} of ${apiVersion} ${kind} are named as not understood`, () => {
+    it(`at ${where} of ${apiVersion} ${kind} are named as not understood`, () => {
       const { reports, remarks } = inject(apiVersion, kind, fields);
       assert.deepEqual(reports, []);
       assert.equal(remarks.length, 1);
       assert.match(remarks[0] ?? "", new RegExp(`^${kind} validators/v: not understood: .* at ${where},`));
     });
 
-  test("are not detected in a schema", () => {
+  it("are not detected in a schema", () => {
     const schema = { properties: { spec: { properties: { containers: { type: "array" } } } } };
     const { remarks } = inject("apiextensions.k8s.io/v1", "CustomResourceDefinition", {
       spec: { versions: [{ schema: { openAPIV3Schema: schema } }] },
@@ -62,7 +62,7 @@ describe("objects with a pod template", () => {
   });
 });
 
-test("a StatefulSet whose claim would take the place of the agent's volume is left alone, with the reason", () => {
+it("a StatefulSet whose claim would take the place of the agent's volume is left alone, with the reason", () => {
   const claims = [{ metadata: { name: "stellar-peers" } }];
   const { reports } = inject("apps/v1", "StatefulSet", { spec: { template, volumeClaimTemplates: claims } });
   const [decision] = reports.map((report) => report.decision);

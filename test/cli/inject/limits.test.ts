@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { describe, test } from "node:test";
+import { describe, it } from "node:test";
 import { stringify } from "yaml";
 import { injectManifests } from "../../../cli/inject/injectManifests.ts";
 import { injectionContext } from "../../../testkit/fixtures/injectionContext.ts";
@@ -41,14 +41,14 @@ function outcomes(...objects: readonly object[]): readonly string[] {
 }
 
 describe("inject respects the limits in its input", () => {
-  test("LimitRanges of the same namespace, wherever they stand, also in a List", () => {
+  it("LimitRanges of the same namespace, wherever they stand, also in a List", () => {
     assert.deepEqual(outcomes(workload("a", 1), range({ cpu: "1" })), ["limit-range"]);
     const list = { apiVersion: "v1", kind: "List", items: [range({ cpu: "1" })] };
     assert.deepEqual(outcomes(list, workload("a", 1, "validators")), ["limit-range"]);
     assert.deepEqual(outcomes(range({ cpu: "1" }, "other"), workload("a", 1)), ["inject"]);
   });
 
-  test("quotas, all replicas and other workloads taken together", () => {
+  it("quotas, all replicas and other workloads taken together", () => {
     const fits = (cpu: string, ...all: readonly object[]) => outcomes(quota({ "limits.cpu": cpu }), ...all);
     assert.deepEqual(fits("1", workload("a", 1)), ["resource-quota"]);
     assert.deepEqual(fits("1100m", workload("a", 1)), ["inject"]);
@@ -57,7 +57,7 @@ describe("inject respects the limits in its input", () => {
     assert.deepEqual(fits("2100m", workload("a", 1), workload("b", 1)), ["inject", "resource-quota"]);
   });
 
-  test("quotas whose usage is known", () => {
+  it("quotas whose usage is known", () => {
     const cluster = quota({ "limits.cpu": "2" }, { "limits.cpu": "1" });
     assert.deepEqual(outcomes(cluster, workload("a", 1)), ["resource-quota"]);
   });

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { after, describe, test } from "node:test";
+import { after, describe, it } from "node:test";
 import * as fc from "fast-check";
 import { injectManifests } from "../../../cli/inject/injectManifests.ts";
 import { endOfJson } from "../../../cli/manifest/splitStream.ts";
@@ -82,7 +82,7 @@ describe("manifests in any style", () => {
     if (directory !== "") await rm(directory, { recursive: true });
   });
 
-  test(`only grow, and are unchanged a second time (${runs})`, () => {
+  it(`only grow, and are unchanged a second time (${runs})`, () => {
     fc.assert(
       fc.property(drawn, ({ text }) => {
         const once = injectManifests(text, options).text;
@@ -93,7 +93,7 @@ describe("manifests in any style", () => {
     );
   });
 
-  test(`are read by kubectl as the webhook has them (${runs})`, { skip: control.skip }, async () => {
+  it(`are read by kubectl as the webhook has them (${runs})`, { skip: control.skip }, async () => {
     directory = await mkdtemp(join(tmpdir(), "styled-manifests-"));
     const samples = fc.sample(drawn, runs);
     for (const [index, { text }] of samples.entries()) {
@@ -110,7 +110,7 @@ describe("manifests in any style", () => {
       assert.deepEqual(sorted(object), sorted(wanted[index]), samples[Math.floor(index / 3)]?.text ?? "");
   });
 
-  test(
+  it(
     "are accepted by the real server, by way of kubectl: the golden pods",
     { skip: control.skip },
     async () => {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { it } from "node:test";
 import type { ClusterApi } from "../../../cli/cluster/openCluster.ts";
 import { observeLinks } from "../../../cli/link/observeLinks.ts";
 import { assessStatus } from "../../../cli/status/assessStatus.ts";
@@ -33,7 +33,7 @@ function replicas(...answers: readonly (readonly unknown[] | ApiError)[]): Clust
 const linked = installation({ environment: { LINKED_CLUSTERS: "east,west", HEALTH_ADDRESS: "[::]:9080" } });
 const silent = new ApiError({ status: 503, reason: "ServiceUnavailable", message: "no route" });
 
-test("status asks the webhook that leads about linked clusters, and shows each with its age and problem", async () => {
+it("status asks the webhook that leads about linked clusters, and shows each with its age and problem", async () => {
   const links = await observeLinks(replicas([], [followed, failing]), linked, signal);
   const status = assessStatus(statusObservation({ links }));
   assert.deepEqual(
@@ -45,7 +45,7 @@ test("status asks the webhook that leads about linked clusters, and shows each w
   assert.match(shown, /west: 2 of 2 validators, current 700 s ago: its API server can't be read/);
 });
 
-test("status asks nobody where the release names no linked clusters, and says so where nobody answers", async () => {
+it("status asks nobody where the release names no linked clusters, and says so where nobody answers", async () => {
   assert.deepEqual(await observeLinks(replicas(silent), installation(), signal), { state: "absent" });
   const links = await observeLinks(replicas(silent, []), linked, signal);
   assert.deepEqual(links, { state: "unknown", detail: "no route" });

@@ -5,7 +5,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { test } from "node:test";
+import { it } from "node:test";
 import { renderLogLine } from "../../../cli/logs/logsCommand.ts";
 import { runCommandLine } from "../../../cli/runCommandLine.ts";
 import { kubeconfigText } from "../../../testkit/api/kubeconfigText.ts";
@@ -15,7 +15,7 @@ import { RecordedTerminal } from "../../../testkit/programs/RecordedTerminal.ts"
 const time = "2026-03-01T00:00:10.123Z";
 const confirmed = JSON.stringify({ level: "info", time, event: "peers.confirmed", msg: "Core is connected" });
 
-test("a line of an agent's log is its time, its event and its sentence", () => {
+it("a line of an agent's log is its time, its event and its sentence", () => {
   assert.equal(renderLogLine(confirmed), "2026-03-01 00:00:10.123Z  peers.confirmed     Core is connected");
   const failed = {
     level: "warn",
@@ -28,7 +28,7 @@ test("a line of an agent's log is its time, its event and its sentence", () => {
   assert.equal(renderLogLine("Killed\u001b[2J"), "Killed\\u001b[2J");
 });
 
-test("logs follows the agent's container until it is interrupted", async () => {
+it("logs follows the agent's container until it is interrupted", async () => {
   const asked: string[] = [];
   const server = createServer(({ url = "" }, response) => {
     asked.push(url);

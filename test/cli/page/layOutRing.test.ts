@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { describe, test } from "node:test";
+import { describe, it } from "node:test";
 import {
   chooseLabels,
   labelSpacing,
@@ -18,7 +18,7 @@ function validators(count: number): readonly Member[] {
 }
 
 describe("the places of validators", () => {
-  test("are apart, and on the drawing", () => {
+  it("are apart, and on the drawing", () => {
     for (const count of [2, 3, 12, 40, 300, 1_000]) {
       const { places, radius, spacing } = layOutRing(validators(count));
       assert.equal(places.length, count);
@@ -30,7 +30,7 @@ describe("the places of validators", () => {
     }
   });
 
-  test("stay while validators come and go: none moves by more than three places", () => {
+  it("stay while validators come and go: none moves by more than three places", () => {
     const before = validators(300);
     for (const added of [0, 17, 150, 300]) {
       const old = layOutRing(before);
@@ -44,7 +44,7 @@ describe("the places of validators", () => {
     }
   });
 
-  test("have no labels that touch, and one for what fails", () => {
+  it("have no labels that touch, and one for what fails", () => {
     for (const count of [3, 40, 120, 300]) {
       const [network] = fleetOf(fleetObservation(count, 0)).networks;
       assert.ok(network);
@@ -61,7 +61,7 @@ describe("the places of validators", () => {
   });
 });
 
-test("a long name keeps its beginning and its end", () => {
+it("a long name keeps its beginning and its end", () => {
   assert.equal(shorten("stellar-mainnet-validator-12"), "stellar-…idator-12");
   assert.equal(shorten("core-0"), "core-0");
 });

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { describe, test } from "node:test";
+import { describe, it } from "node:test";
 import type { AgentAnswer } from "../../../cli/status/observeAgents.ts";
 import type { Peer } from "../../../lib/contract/Peer.ts";
 import { agentAnswer, podObject, statusObservation } from "../../../testkit/fixtures/statusObservation.ts";
@@ -7,7 +7,7 @@ import { fleetObservation, withAbsentNodes } from "./fleetObservation.ts";
 import { fleetOf } from "./fleetOf.ts";
 
 describe("a fleet for the page", () => {
-  test("has each validator with its state, and each connection once", () => {
+  it("has each validator with its state, and each connection once", () => {
     const { headline, networks } = fleetOf(fleetObservation(6, 4));
     assert.deepEqual(
       networks.map(({ connected, missing, name }) => [name, connected.length, missing.length]),
@@ -30,13 +30,13 @@ describe("a fleet for the page", () => {
     assert.equal(headline, "2 of 10 validators have a problem");
   });
 
-  test("knows of a silent validator's connections from its peers", () => {
+  it("knows of a silent validator's connections from its peers", () => {
     const { connected, validators } = fleetOf(fleetObservation(6, 0)).networks[0] ?? {};
     const silent = validators?.findIndex(({ state }) => state === "silent") ?? -1;
     assert.equal(connected?.filter((link) => link.includes(silent)).length, 4);
   });
 
-  test("includes linked and external validators, sorted by cluster", () => {
+  it("includes linked and external validators, sorted by cluster", () => {
     const { list, ...rest } = fleetObservation(3, 0);
     assert.ok(list.state === "seen");
     const peers = JSON.parse(list.value.data?.["peers.json"] ?? "") as Peer[];
@@ -57,7 +57,7 @@ describe("a fleet for the page", () => {
     );
   });
 
-  test("leaves unknown what nobody may ask, and shows agents that are not listed", () => {
+  it("leaves unknown what nobody may ask, and shows agents that are not listed", () => {
     const forbidden = { state: "forbidden", detail: "may not get pods/proxy" } as const;
     const agents = new Map<string, AgentAnswer>([
       ["validators/alpha-0", forbidden],
@@ -77,7 +77,7 @@ describe("a fleet for the page", () => {
     );
   });
 
-  test("shows StellarNodes that are suspended or not listed, in their network", () => {
+  it("shows StellarNodes that are suspended or not listed, in their network", () => {
     const { headline, networks, place } = fleetOf(withAbsentNodes(fleetObservation(3, 0)));
     assert.deepEqual(
       networks.map(({ name, validators }) => [
@@ -90,7 +90,7 @@ describe("a fleet for the page", () => {
     assert.deepEqual(place, { context: "production", cluster: "eu-west-1", namespace: undefined });
   });
 
-  test("says in sentences what an agent reports", () => {
+  it("says in sentences what an agent reports", () => {
     const { validators = [] } = fleetOf(fleetObservation(6, 0)).networks[0] ?? {};
     const [well, failing] = [validators[0], validators[4]].map((one) => new Map(one?.facts));
     assert.equal(
@@ -105,7 +105,7 @@ describe("a fleet for the page", () => {
     );
   });
 
-  test("leads from a finding to its validator, causes first", () => {
+  it("leads from a finding to its validator, causes first", () => {
     const { findings } = fleetOf(fleetObservation(6, 0));
     assert.deepEqual(
       findings.map(({ findings: all, title }) => [title, all[0]?.validator]),

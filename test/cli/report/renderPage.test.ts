@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { readFile, writeFile } from "node:fs/promises";
-import { describe, test } from "node:test";
+import { describe, it } from "node:test";
 import { renderGraph } from "../../../cli/report/renderGraph.ts";
 import { renderPage } from "../../../cli/report/renderPage.ts";
 import { bundlePage } from "../../../tools/build/bundlePage.ts";
@@ -17,7 +17,7 @@ async function expectFile(name: string, text: string): Promise<void> {
 }
 
 describe("a report", () => {
-  test("allows its own script alone, and no text of it ends an element", () => {
+  it("allows its own script alone, and no text of it ends an element", () => {
     const fleet = { ...fleetOf(fleetObservation(3, 0)), headline: "</script><script>alert(1)</script>" };
     const page = renderPage(assets, fleet);
     const hash = createHash("sha256").update("show()").digest("base64");
@@ -29,18 +29,18 @@ describe("a report", () => {
 });
 
 describe("the graph as a file", () => {
-  test("of three validators is as recorded, every time", async () => {
+  it("of three validators is as recorded, every time", async () => {
     const { networks } = fleetOf(fleetObservation(3, 0));
     const text = renderGraph(bundlePage(), networks);
     assert.equal(renderGraph(bundlePage(), networks), text);
     await expectFile("three.svg", text);
   });
 
-  test("of two networks with what is missing, silent and failing is as recorded", async () => {
+  it("of two networks with what is missing, silent and failing is as recorded", async () => {
     await expectFile("two-networks.svg", renderGraph(assets, fleetOf(fleetObservation(20, 6)).networks));
   });
 
-  test("says so when there is nothing", () => {
+  it("says so when there is nothing", () => {
     assert.match(renderGraph(assets, []), /No validators are listed/);
   });
 });

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { it } from "node:test";
 import { webSocketRefused } from "../../../cli/cluster/forwardPort.ts";
 import { CoreSurvey } from "../../../cli/rollout/CoreSurvey.ts";
 import { decideRestart } from "../../../cli/rollout/decideRestart.ts";
@@ -40,7 +40,7 @@ for (const [where, reference, body] of [
   ["template", template, { spec: { template: corrected } }],
   ["pod", { apiVersion: "v1", kind: "Pod", namespace, name: "b-0" }, corrected],
 ] as const)
-  test(`Core is asked on a port that was corrected on its ${where}`, async () => {
+  it(`Core is asked on a port that was corrected on its ${where}`, async () => {
     const { cluster, decide } = await setUp(async (pod, path, forward) => {
       if (pod.name === "b-0" && pod.port !== 11_726) throw refused;
       return forward({ ...pod, port: 11_626 }, path);
@@ -51,7 +51,7 @@ for (const [where, reference, body] of [
     assert.equal((await decide()).verdict, "go");
   });
 
-test("a Core keeps being asked on its own port when the template moves the next one", async () => {
+it("a Core keeps being asked on its own port when the template moves the next one", async () => {
   const { cluster, decide } = await setUp((pod, path, forward) => forward(pod, path));
   await cluster.patch(template, { type: "merge", body: { spec: { template: corrected } } }, { signal });
   assert.equal((await decide()).verdict, "go");
@@ -61,14 +61,14 @@ for (const [what, status, reason, words] of [
   ["a gateway that refuses WebSockets", 400, webSocketRefused, /WebSockets/],
   ["a missing right", 403, "Forbidden", /rights/],
 ] as const)
-  test(`${what} is not blamed on Core's port`, async () => {
+  it(`${what} is not blamed on Core's port`, async () => {
     const { decide } = await setUp(() => Promise.reject(new ApiError({ status, reason, message: "no" })));
     const decision = await decide();
     assert.match(decision.advice ?? "", words);
     assert.doesNotMatch(JSON.stringify(decision), /HTTP_PORT|11626/);
   });
 
-test("a Core with RUN_STANDALONE holds nothing up, and may be restarted", async () => {
+it("a Core with RUN_STANDALONE holds nothing up, and may be restarted", async () => {
   const { addStranger, decide } = await setUp(async (pod, path, forward) => {
     if (pod.name !== "x-0") return forward(pod, path);
     if (path === "/info") return forward({ ...pod, name: "a-0" }, path);
@@ -80,7 +80,7 @@ test("a Core with RUN_STANDALONE holds nothing up, and may be restarted", async 
   assert.match(`${verdict}: ${reason}`, /^go: .*RUN_STANDALONE/);
 });
 
-test("a pod that vanishes between two questions is not taken for a standalone Core", async () => {
+it("a pod that vanishes between two questions is not taken for a standalone Core", async () => {
   let questions = 0;
   const { decide } = await setUp(async (pod, path, forward) => {
     if (pod.name === "a-0" && path === "/info") questions = 0;
@@ -90,7 +90,7 @@ test("a pod that vanishes between two questions is not taken for a standalone Co
   assert.equal((await decide()).verdict, "unknown");
 });
 
-test("another network with the same passphrase does not set the ledger to wait for", async () => {
+it("another network with the same passphrase does not set the ledger to wait for", async () => {
   const { addStranger, decide } = await setUp(async (pod, path, forward) => {
     if (pod.name !== "x-0") return forward(pod, path);
     const info = { network: "test", state: "Synced!", ledger: { num: 1e6, age: 1 } };

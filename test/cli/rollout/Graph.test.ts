@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { it } from "node:test";
 import * as fc from "fast-check";
 import { Graph } from "../../../cli/rollout/Graph.ts";
 
-test("two nodes stay connected without a third exactly if a search that avoids it finds a path", () => {
+it("two nodes stay connected without a third exactly if a search that avoids it finds a path", () => {
   const nodes = Array.from("abcdefg");
   const node = fc.constantFrom(...nodes);
   fc.assert(
@@ -23,7 +23,7 @@ test("two nodes stay connected without a third exactly if a search that avoids i
   );
 });
 
-test("a ring of 20,000 nodes holds without any one", () => {
+it("a ring of 20,000 nodes holds without any one", () => {
   const links = Array.from({ length: 20_000 }, (_, at) => [`${at}`, `${(at + 1) % 20_000}`] as const);
   const graph = new Graph([], links);
   assert.ok(links.every(([node]) => graph.holdsWithout(node)));

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { it } from "node:test";
 import * as fc from "fast-check";
 import type { CoreReport } from "../../../cli/rollout/CoreReport.ts";
 import { decideSpare } from "../../../cli/rollout/decideSpare.ts";
@@ -44,7 +44,7 @@ function bruteForce(sets: ReadonlyMap<string, QuorumSet>, present: readonly stri
   return new Set(subsets(present).filter(isQuorum).flat());
 }
 
-test("the largest quorum is the union of all quorums that brute force finds", () => {
+it("the largest quorum is the union of all quorums that brute force finds", () => {
   fc.assert(
     fc.property(networks, fc.subarray(keys), fc.subarray(keys, { maxLength: 1 }), (all, present, unknown) => {
       const sets = new Map([...all].filter(([key]) => !unknown.includes(key)));
@@ -54,7 +54,7 @@ test("the largest quorum is the union of all quorums that brute force finds", ()
   );
 });
 
-test("those who lose their quorum without some validators are those that brute force finds", () => {
+it("those who lose their quorum without some validators are those that brute force finds", () => {
   fc.assert(
     fc.property(networks, fc.subarray(keys), fc.subarray(keys, { maxLength: 2 }), (sets, present, gone) => {
       const rest = present.filter((key) => !gone.includes(key));
@@ -66,7 +66,7 @@ test("those who lose their quorum without some validators are those that brute f
   );
 });
 
-test("a Core is spared exactly if brute force finds that no validator, inside or outside, and no inner set loses its quorum", () => {
+it("a Core is spared exactly if brute force finds that no validator, inside or outside, and no inner set loses its quorum", () => {
   const seen = new Set<string>();
   const others = keys.slice(1);
   fc.assert(
@@ -131,7 +131,7 @@ test("a Core is spared exactly if brute force finds that no validator, inside or
   assert.equal(seen.size, 3);
 });
 
-test("a quorum set is read with its inner sets, or not at all", () => {
+it("a quorum set is read with its inner sets, or not at all", () => {
   const inner = { threshold: 1, members: ["b", "c"] };
   assert.deepEqual(readQuorumSet({ t: 2, v: ["a", { t: 1, v: ["b", "c"] }] }), {
     threshold: 2,

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { describe, test } from "node:test";
+import { describe, it } from "node:test";
 import type { CoreState, Validator } from "../../../cli/rollout/CoreSurvey.ts";
 import { decideRestart } from "../../../cli/rollout/decideRestart.ts";
 import { coreOf, of, sharing } from "./quorumFixtures.ts";
@@ -41,32 +41,32 @@ const up = (keys: string, down: readonly string[] = []) => Array.from(keys, (key
 
 describe("a pod that no quorum set of the network names", () => {
   for (const key of ["horizon", "theirs", "leaf"])
-    test(`does not hold up a restart while it catches up: ${key}`, () => {
+    it(`does not hold up a restart while it catches up: ${key}`, () => {
       assert.match(decide([...up("abcde"), answers(key, catchingUp)]), /^go/);
     });
 
-  test("nor while it can't be asked, boots or terminates, if every key belongs to another pod", () => {
+  it("nor while it can't be asked, boots or terminates, if every key belongs to another pod", () => {
     for (const core of [silent, booting, { state: "terminating", detail: "" } as const])
       assert.match(decide([...up("abcde"), validator("x", core)]), /^go/);
   });
 
-  test("nor while it boots, if all validators outside the cluster vote", () => {
+  it("nor while it boots, if all validators outside the cluster vote", () => {
     assert.match(decide([...up("abcd"), validator("x", booting)]), /^go/);
   });
 
-  test("nor if its key was seen before, or it is the operator's Horizon", () => {
+  it("nor if its key was seen before, or it is the operator's Horizon", () => {
     assert.match(decide([...up("abcd"), validator("x", silent)], new Map([["horizon", "x"]])), /^go/);
     const labels = { "stellar.org/node-type": "Horizon" };
     assert.match(decide([...up("abcd"), validator("x", silent, { labels })]), /^go/);
   });
 
-  test("does not hide that the network stands still", () => {
+  it("does not hide that the network stands still", () => {
     const stalled = Array.from("abcde", (key) => answers(key, { ledgerAgeSeconds: 90 }));
     for (const other of [answers("horizon", catchingUp), answers("theirs")])
       assert.match(decide([...stalled, other]), /^go: its network stands still/);
   });
 
-  test("still holds up the other pods of its controller", () => {
+  it("still holds up the other pods of its controller", () => {
     const metadata = { ownerReferences: [{ uid: "1", controller: true }] };
     const pods = [answers("horizon", {}, [], metadata), validator("x", booting, metadata), ...up("abcde")];
     assert.match(decide(pods), /^wait: x is not back yet/);
@@ -74,18 +74,18 @@ describe("a pod that no quorum set of the network names", () => {
 });
 
 describe("a pod that a quorum set may name", () => {
-  test("holds up a restart while it is on its way back", () => {
+  it("holds up a restart while it is on its way back", () => {
     assert.match(decide([...up("abcd"), answers("e", catchingUp)]), /^wait: e is not back yet/);
     assert.match(decide([...up("abcd", ["e"]), validator("x", booting)]), /^wait: x is not back yet/);
     assert.match(decide([...up("abcd"), validator("x", { state: "terminating", detail: "" })]), /^wait: x/);
   });
 
-  test("stops it if it can't be asked", () => {
+  it("stops it if it can't be asked", () => {
     assert.equal(decide([...up("abcd"), validator("x", silent)]), "unknown: x: no answer");
   });
 });
 
-test("a survey is analyzed once, even if each question comes with a copy of its list", () => {
+it("a survey is analyzed once, even if each question comes with a copy of its list", () => {
   let reads = 0;
   const { report } = coreOf("e", { sets });
   const { peers } = report;

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { describe, test } from "node:test";
+import { describe, it } from "node:test";
 import * as fc from "fast-check";
 import { decideSpare } from "../../../cli/rollout/decideSpare.ts";
 import { keysOf, largestQuorum } from "../../../lib/contract/QuorumSet.ts";
@@ -19,30 +19,30 @@ describe("an organization stays present", () => {
   const rest = ["b", "c", "d"].map(organization);
   const sets = sharing(of(3, organization("us"), ...rest));
 
-  test("a validator waits for its sibling, and for no other organization's", () => {
+  it("a validator waits for its sibling, and for no other organization's", () => {
     assert.match(decide(["us1"], { sets, down: ["us2", "b1"] }), /^wait: its organization .*; missing: us2$/);
     assert.match(decide(["us1"], { sets, down: ["b1"] }), /^go/);
   });
 
-  test("its last running validator waits", () => {
+  it("its last running validator waits", () => {
     assert.match(decide(["us1"], { sets, down: ["us2", "us3"] }), /^wait: .*; missing: us2, us3$/);
   });
 
-  test("so does a group of organizations, and one that only the others' quorum sets have", () => {
+  it("so does a group of organizations, and one that only the others' quorum sets have", () => {
     const nested = sharing(of(2, "x", "y", of(2, organization("b"), organization("c"), "us1")));
     assert.match(decide(["us1"], { sets: nested, down: ["b1", "b2"] }), /^wait: .*; missing: b1, b2$/);
     const theirs = { ...sets, us1: of(2, ...rest) };
     assert.match(decide(["us1"], { sets: theirs, down: ["us2"] }), /^wait: .*; missing: us2$/);
   });
 
-  test("a sibling counts only with a fresh vote", () => {
+  it("a sibling counts only with a fresh vote", () => {
     const target = coreOf("us1", { sets });
     const heard = new Map([...target.report.heard, ["us2", 8]]);
     const question = { target: coreOf("us1", { sets }, { heard }), others: [], heardSince: 9 };
     assert.equal(decideSpare(question).reason, "the others must first vote on ledger 9");
   });
 
-  test("unless it needs every member, which no wait can change", () => {
+  it("unless it needs every member, which no wait can change", () => {
     const pair = sharing(of(3, of(2, "us1", "us2"), ...rest));
     assert.match(decide(["us1"], { sets: pair }), /^go: .*its organization .*until it is back/);
   });
@@ -52,34 +52,34 @@ describe("a path for votes", () => {
   const star = ["a-b", "a-c", "a-d"];
   const links = [...star, "x-b", "x-c", "x-d"];
 
-  test("is no outside peer whose quorum set is unknown", () => {
+  it("is no outside peer whose quorum set is unknown", () => {
     assert.equal(decide(Array.from("abcd"), { sets: four, links }), "wait: b reaches c, d only through it");
   });
 
-  test("is no Core, inside or outside, whose quorum sets lead elsewhere", () => {
+  it("is no Core, inside or outside, whose quorum sets lead elsewhere", () => {
     const sets = { ...sharing(of(3, "a", "b", "c", "d", "x")), x: of(1, "x") };
     for (const inside of ["abcd", "abcdx"])
       assert.equal(decide(Array.from(inside), { sets, links }), "wait: b reaches c, d only through it");
   });
 
-  test("is a Core whose quorum sets lead to the voter", () => {
+  it("is a Core whose quorum sets lead to the voter", () => {
     const sets = { ...sharing(of(4, "a", "b", "c", "d", "x")), x: of(1, "b") };
     for (const inside of ["abcd", "abcdx"]) assert.match(decide(Array.from(inside), { sets, links }), /^go/);
   });
 
-  test("keeps a watcher that is the only one", () => {
+  it("keeps a watcher that is the only one", () => {
     const network = { sets: { ...four, w: four["a"] ?? assert.fail() }, links: ["w-a", "w-b", "w-c", "w-d"] };
     assert.equal(decide(Array.from("wabcd"), network), "wait: a reaches b, c, d only through it");
   });
 
-  test("is needed by a validator outside the cluster, too", () => {
+  it("is needed by a validator outside the cluster, too", () => {
     const sets = sharing(of(3, "a", "b", "c", "d", "x"));
     const links = [...star, "b-c", "b-d", "c-d", "a-x"];
     assert.equal(decide(Array.from("abcd"), { sets, links }), "wait: x reaches b, c, d only through it");
     assert.match(decide(Array.from("abcd"), { sets, links: [...links, "b-x"] }), /^go/);
   });
 
-  test("from outside validators may be any outside peer", () => {
+  it("from outside validators may be any outside peer", () => {
     const sets = sharing(of(3, "a", "b", "x", "y", "z"));
     assert.match(decide(Array.from("ab"), { sets, links: ["a-b", "a-p", "b-q"] }), /^go/);
     assert.match(decide(Array.from("ab"), { sets, links: ["a-b", "a-p"] }), /^wait: b reaches x, y, z only/);
@@ -87,15 +87,15 @@ describe("a path for votes", () => {
 });
 
 describe("a watcher", () => {
-  test("that needs a validator does not keep it from being spared", () => {
+  it("that needs a validator does not keep it from being spared", () => {
     assert.match(decide(Array.from("abcdw"), { sets: { ...four, w: of(2, "a", "b") } }), /^go/);
   });
 
-  test("differs from a validator that only its own quorum set names", () => {
+  it("differs from a validator that only its own quorum set names", () => {
     assert.match(decide(Array.from("abcdw"), { sets: { ...four, w: of(2, "a", "w") } }), /^never: w would/);
   });
 
-  test("or another team's Core is no second validator", () => {
+  it("or another team's Core is no second validator", () => {
     for (const w of [of(1, "a"), of(1, "w")])
       assert.equal(
         decide(Array.from("aw"), { sets: { a: of(1, "a"), w } }),
@@ -104,7 +104,7 @@ describe("a watcher", () => {
   });
 });
 
-test("over any connections, a Core is spared exactly if flooding each vote leaves every validator its quorum", () => {
+it("over any connections, a Core is spared exactly if flooding each vote leaves every validator its quorum", () => {
   const keys = Array.from("abcdefg");
   const pairs = keys.flatMap((one, at) => keys.slice(at + 1).map((other) => `${one}-${other}`));
   const flatSet = fc

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { describe, test } from "node:test";
+import { describe, it } from "node:test";
 import { assessStatus } from "../../../cli/status/assessStatus.ts";
 import { statusObservation } from "../../../testkit/fixtures/statusObservation.ts";
 import { CoresInRollout } from "./CoresInRollout.ts";
@@ -11,7 +11,7 @@ async function upgraded(): Promise<CoresInRollout> {
 }
 
 describe("pods of an earlier release, which lack DROP_PEERS", () => {
-  test("are upgraded in place, and the next plan says what a restart would add", async () => {
+  it("are upgraded in place, and the next plan says what a restart would add", async () => {
     const scene = await upgraded();
     assert.match((await scene.run("--yes")).output, /Done: 4 upgraded in place, 0 restarted/);
     const { code, output } = await scene.run("--yes");
@@ -20,13 +20,13 @@ describe("pods of an earlier release, which lack DROP_PEERS", () => {
     assert.equal(scene.mostStopped, 0);
   });
 
-  test("are restarted once with --restart", async () => {
+  it("are restarted once with --restart", async () => {
     const scene = await upgraded();
     assert.match((await scene.run("--yes --restart")).output, /Done: 0 upgraded in place, 4 restarted/);
     assert.equal((await scene.run("--restart")).output, "Nothing to do for 4 pods.\n");
   });
 
-  test("are only a note of status", async () => {
+  it("are only a note of status", async () => {
     const { cluster } = await upgraded();
     const { metadata, ...rest } = cluster.pod("a-0");
     const pod = { ...rest, metadata: { ...metadata, namespace: "validators", name: "alpha-0" } };

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { describe, test } from "node:test";
+import { describe, it } from "node:test";
 import { interruptedAt, printedCommand, CoresInRollout } from "./CoresInRollout.ts";
 
 const move = "--yes --restart --node old";
@@ -19,7 +19,7 @@ async function open(letters: string, { unschedulable = true } = {}): Promise<Cor
 }
 
 describe("rollout --restart --node", () => {
-  test("moves the node's validators one at a time, and changes no other pod", async () => {
+  it("moves the node's validators one at a time, and changes no other pod", async () => {
     const scene = await open("abcd");
     await scene.cluster.install("next");
     assert.equal((await scene.run(move)).code, 0);
@@ -28,7 +28,7 @@ describe("rollout --restart --node", () => {
     assert.match((await scene.run(move)).output, /No validator pods found on node old/);
   });
 
-  test("waits for a validator on another node", async () => {
+  it("waits for a validator on another node", async () => {
     const scene = await open("abcd");
     scene.broken.add("d-0");
     await scene.cluster.crash("d-0");
@@ -36,14 +36,14 @@ describe("rollout --restart --node", () => {
     assert.deepEqual(scene.cluster.history, []);
   });
 
-  test("gets past a budget that allows no eviction with --disable-eviction", async () => {
+  it("gets past a budget that allows no eviction with --disable-eviction", async () => {
     const scene = await open("abcd");
     await scene.cluster.addBudget(4);
     assert.equal((await scene.run(`${move} --disable-eviction`)).code, 0);
     assert.deepEqual([scene.cluster.history, scene.mostStopped], [["delete a-0", "delete b-0"], 1]);
   });
 
-  test("goes on after Ctrl-C with the same command", async () => {
+  it("goes on after Ctrl-C with the same command", async () => {
     const scene = await open("abcd");
     const first = await scene.run(move, undefined, interruptedAt(/evicted/));
     assert.equal(printedCommand(first), move);
@@ -51,7 +51,7 @@ describe("rollout --restart --node", () => {
     assert.deepEqual([scene.cluster.history, scene.mostStopped], [["evict a-0", "evict b-0"], 1]);
   });
 
-  test("changes nothing if the node is not cordoned, unknown, or a pod's only one", async () => {
+  it("changes nothing if the node is not cordoned, unknown, or a pod's only one", async () => {
     const scene = await open("abcd", { unschedulable: false });
     assert.match((await scene.run(move)).error, /first run: kubectl cordon old$/);
     assert.match((await scene.run("--yes --restart --node odl")).error, /there is no such node/);
@@ -60,14 +60,14 @@ describe("rollout --restart --node", () => {
     assert.deepEqual(scene.cluster.history, []);
   });
 
-  test("stops if a new pod starts on the node again", async () => {
+  it("stops if a new pod starts on the node again", async () => {
     const scene = await open("abcd");
     scene.cluster.schedule = () => "old";
     assert.match((await scene.run(move)).error, /a-0: the new pod is on node old again/);
     assert.deepEqual(scene.cluster.history, ["evict a-0"]);
   });
 
-  test("needs --restart and a name", async () => {
+  it("needs --restart and a name", async () => {
     const scene = await open("abc");
     assert.match((await scene.run("--node old")).error, /--node needs --restart/);
     assert.match((await scene.run("--restart=all --node=")).error, /--node is empty/);

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { it } from "node:test";
 import { agentOf } from "../../../cli/cluster/podContainers.ts";
 import { isReady } from "../../../webhook/provision/survey/podHealth.ts";
 import { RecordedTerminal } from "../../../testkit/programs/RecordedTerminal.ts";
@@ -103,7 +103,7 @@ function plannedIn(output: string, action: string): readonly string[] {
 }
 
 for (let seed = 1; seed <= seeds; seed += 1)
-  test(`a rollout keeps its promises through an interruption, with seed ${seed}`, async () => {
+  it(`a rollout keeps its promises through an interruption, with seed ${seed}`, async () => {
     const random = new SeededRandom(seed);
     const world = await drawWorld(seed, random);
     const { cluster } = world.scene;

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { describe, test } from "node:test";
+import { describe, it } from "node:test";
 import { annotations } from "../../../lib/contract/names.ts";
 import { isReady } from "../../../webhook/provision/survey/podHealth.ts";
 import { CoresInRollout } from "./CoresInRollout.ts";
@@ -11,7 +11,7 @@ async function upgradedTo(tag: string, version = tag): Promise<CoresInRollout> {
 }
 
 describe("a rollout of pods whose agents have the readiness probe", () => {
-  test("upgrades the next agent only when the last pod is Ready again", async () => {
+  it("upgrades the next agent only when the last pod is Ready again", async () => {
     const scene = await upgradedTo("2.0.0");
     scene.cluster.delays.agentReady = 20_000;
     let mostUnready = 0;
@@ -23,7 +23,7 @@ describe("a rollout of pods whose agents have the readiness probe", () => {
     assert.equal(mostUnready, 1);
   });
 
-  test("goes back to a release without the path only by a restart", async () => {
+  it("goes back to a release without the path only by a restart", async () => {
     const scene = await upgradedTo("0.3.1");
     assert.match(
       (await scene.run("--yes")).output,
@@ -33,7 +33,7 @@ describe("a rollout of pods whose agents have the readiness probe", () => {
     assert.match((await scene.run("--yes --restart")).output, /Done: 0 upgraded in place, 4 restarted/);
   });
 
-  test("puts the old image back if another tag hides such a release", async () => {
+  it("puts the old image back if another tag hides such a release", async () => {
     const scene = await upgradedTo("former", "2.0.0");
     assert.match(
       (await scene.run("--yes")).error,

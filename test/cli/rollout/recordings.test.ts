@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { describe, test } from "node:test";
+import { describe, it } from "node:test";
 import { readCoreReport, reportPaths } from "../../../cli/rollout/CoreReport.ts";
 import { decideSpare, type NamedCore } from "../../../cli/rollout/decideSpare.ts";
 import recording from "./recordings/four-that-need-three.json" with { type: "json" };
@@ -26,7 +26,7 @@ function decide(answers: Answers, heardSince = 0) {
 const stopped = recording.allUp["v04-0"].quorum.node;
 
 describe("the recorded answers of real Cores", () => {
-  test("give each Core's key, peers, and the quorum sets of all four", () => {
+  it("give each Core's key, peers, and the quorum sets of all four", () => {
     const cores = read(recording.allUp);
     const keys = cores.map(({ report }) => report.key).toSorted();
     for (const { report } of cores) {
@@ -38,27 +38,27 @@ describe("the recorded answers of real Cores", () => {
     }
   });
 
-  test("spare a Core while all four are up, but not on the word of an old vote", () => {
+  it("spare a Core while all four are up, but not on the word of an old vote", () => {
     assert.equal(decide(recording.allUp).verdict, "go");
     assert.match(decide(recording.allUp, 1_000).reason, /must first vote on ledger 1000/);
   });
 
-  test("still list a Core as agreeing just after it stopped, and no other is spared all the same", () => {
+  it("still list a Core as agreeing just after it stopped, and no other is spared all the same", () => {
     assert.ok(recording.justStopped["v02-0"].quorum.qset.agree.includes(stopped));
     assert.deepEqual(decide(recording.justStopped), decide(recording.oneDown));
   });
 
-  test("name the Core that is missing", () => {
+  it("name the Core that is missing", () => {
     assert.deepEqual(recording.oneDown["v02-0"].quorum.qset.missing, [stopped]);
     const reason = `v02-0 would have no quorum without it; missing: ${stopped.slice(0, 8)}`;
     assert.deepEqual(decide(recording.oneDown), { verdict: "wait", reason });
   });
 
-  test("say that a Core votes", () => {
+  it("say that a Core votes", () => {
     assert.ok(read(recording.allUp).every(({ report }) => report.votes));
   });
 
-  test("give Core's catch-up line in each of its forms, and no other status line", () => {
+  it("give Core's catch-up line in each of its forms, and no other status line", () => {
     const answers = recording.allUp["v02-0"];
     const catchUpOf = (...status: readonly string[]) =>
       readCoreReport({ ...answers, info: { info: { ...answers.info.info, status } } })?.catchUp;
@@ -73,7 +73,7 @@ describe("the recorded answers of real Cores", () => {
     assert.equal(catchUpOf(...others), "");
   });
 
-  test("say the same as the fake Core's, with all up, just after a stop, and later", async () => {
+  it("say the same as the fake Core's, with all up, just after a stop, and later", async () => {
     const scene = await CoresInRollout.open("abcd");
     const fake = async (): Promise<Answers> => {
       const ask = async (path: string): Promise<unknown> => JSON.parse((await scene.ask("a-0", path)) ?? "");

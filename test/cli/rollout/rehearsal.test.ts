@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { describe, test } from "node:test";
+import { describe, it } from "node:test";
 import { agentOf } from "../../../cli/cluster/podContainers.ts";
 import { labels, names } from "../../../lib/contract/names.ts";
 import { neverAborted } from "../../../testkit/api/neverAborted.ts";
@@ -13,7 +13,7 @@ async function upgraded(letters = "abc"): Promise<CoresInRollout> {
 }
 
 describe("a policy that appears after the plan", () => {
-  test("stops an upgrade before it restarts a Core", async () => {
+  it("stops an upgrade before it restarts a Core", async () => {
     const scene = await upgraded();
     const terminal = onLine(/a-0: upgraded/, () => (scene.cluster.policy = mirror("UPDATE")));
     const { error } = await scene.run("--yes", undefined, terminal);
@@ -28,7 +28,7 @@ describe("a policy that appears after the plan", () => {
     ["2.0.0", "records the version", /its agent's version was not recorded: a policy would also change/],
     ["crashes", "puts the old image back", /could NOT be put back \(a policy would also change/],
   ] as const)
-    test(`does not restart a Core through the patch that ${patch}`, async () => {
+    it(`does not restart a Core through the patch that ${patch}`, async () => {
       const scene = await CoresInRollout.open("abc");
       await scene.cluster.install(tag);
       const terminal = onLine(/a-0: waiting/, () => (scene.cluster.policy = mirror("UPDATE")));
@@ -36,7 +36,7 @@ describe("a policy that appears after the plan", () => {
       assert.deepEqual(scene.cluster.history, [`image a-0 ${tag}`]);
     });
 
-  test("stops a restart whose replacement it refuses", async () => {
+  it("stops a restart whose replacement it refuses", async () => {
     const scene = await CoresInRollout.open("abcd");
     const terminal = onLine(/a-0: back/, () => (scene.cluster.policy = refuse("CREATE")));
     const { error } = await scene.run("--yes --restart=all --timeout=60s", undefined, terminal);
@@ -44,7 +44,7 @@ describe("a policy that appears after the plan", () => {
     assert.deepEqual(scene.cluster.history, ["evict a-0"]);
   });
 
-  test("is named from the controller's Event if the pod is gone already", async () => {
+  it("is named from the controller's Event if the pod is gone already", async () => {
     const scene = await CoresInRollout.open("abcd");
     const terminal = onLine(/evicted/, () => (scene.cluster.policy = refuse("CREATE")));
     const { error, output } = await scene.run("--yes --restart=all --timeout=20s", undefined, terminal);
@@ -54,14 +54,14 @@ describe("a policy that appears after the plan", () => {
 });
 
 describe("an upgrade in place", () => {
-  test("stops if Core's container is another one afterward", async () => {
+  it("stops if Core's container is another one afterward", async () => {
     const scene = await upgraded();
     const terminal = onLine(/a-0: changing/, () => scene.cluster.restartCore("a-0"));
     assert.match((await scene.run("--yes", undefined, terminal)).error, /a-0: container core restarted/);
     assert.ok(!scene.cluster.history.includes("image b-0 2.0.0"));
   });
 
-  test("waits for a replica of the webhook that still injects the old agent", async () => {
+  it("waits for a replica of the webhook that still injects the old agent", async () => {
     const scene = await upgraded();
     const metadata = { namespace: names.namespace, name: "old", labels: { [labels.webhook]: "true" } };
     const env = [{ name: "AGENT_IMAGE", value: "registry.example/agent:1.2.3" }];
@@ -79,14 +79,14 @@ describe("an upgrade in place", () => {
     assert.match((await scene.run("--yes", undefined, terminal)).output, /still injects[^]*Done: 3 upgraded/);
   });
 
-  test("takes the chart's image, and says so, for a user who may not create pods", async () => {
+  it("takes the chart's image, and says so, for a user who may not create pods", async () => {
     const scene = await upgraded();
     scene.cluster.denied.add("create pods");
     const { output } = await scene.run("--yes");
     assert.match(output, /note: this is the chart's image.*you may not create pods[^]*Done: 3 upgraded/);
   });
 
-  test("gives a pod the image of a mirror that serves only new pods", async () => {
+  it("gives a pod the image of a mirror that serves only new pods", async () => {
     const scene = await upgraded();
     scene.cluster.policy = mirror("CREATE");
     await scene.run("--yes");
@@ -96,7 +96,7 @@ describe("an upgrade in place", () => {
 });
 
 describe("where the API server's pod proxy can't reach the agents", () => {
-  test("upgrades and restarts ask them through port-forward", async () => {
+  it("upgrades and restarts ask them through port-forward", async () => {
     const scene = await upgraded("abcd");
     scene.cluster.blocked.add("proxy");
     assert.match((await scene.run("--yes")).output, /Done: 4 upgraded/);
@@ -104,7 +104,7 @@ describe("where the API server's pod proxy can't reach the agents", () => {
   });
 
   for (const line of ["--yes", "--yes --restart=all --force --timeout=60s"])
-    test(`${line} changes nothing if port-forward fails, too`, async () => {
+    it(`${line} changes nothing if port-forward fails, too`, async () => {
       const scene = await upgraded();
       scene.cluster.blocked.add("proxy").add("port-forward");
       assert.match((await scene.run(line)).error, /pod proxy: i\/o timeout; through port-forward: no tunnel/);

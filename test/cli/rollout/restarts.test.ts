@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { describe, test } from "node:test";
+import { describe, it } from "node:test";
 import { agentOf } from "../../../cli/cluster/podContainers.ts";
 import { ApiError } from "../../../lib/kube/ApiError.ts";
 import { neverAborted } from "../../../testkit/api/neverAborted.ts";
@@ -13,13 +13,13 @@ function evictions(letters: string): readonly string[] {
 }
 
 describe("restarts", () => {
-  test("happen only with --restart", async () => {
+  it("happen only with --restart", async () => {
     const scene = await CoresInRollout.open("abcd", { bare: true });
     assert.match((await scene.run("--yes")).output, /Add --restart for the 4 pods/);
     assert.deepEqual(scene.cluster.history, []);
   });
 
-  test("give four validators that need three their agents, one at a time and without a gap", async () => {
+  it("give four validators that need three their agents, one at a time and without a gap", async () => {
     const scene = await CoresInRollout.open("abcd", { bare: true });
     const { code, output } = await scene.run("--yes --restart");
     assert.deepEqual([code, scene.cluster.history], [0, evictions("abcd")]);
@@ -28,7 +28,7 @@ describe("restarts", () => {
     assert.ok(agentOf(scene.cluster.pod("d-0")));
   });
 
-  test("are refused for three that need three, unless forced", async () => {
+  it("are refused for three that need three, unless forced", async () => {
     const scene = await CoresInRollout.open("abc");
     assert.match(
       (await scene.run("--dry-run --restart=all")).output,
@@ -43,7 +43,7 @@ describe("restarts", () => {
     assert.deepEqual([scene.cluster.history, scene.mostStopped], [evictions("abc"), 1]);
   });
 
-  test("do not call a pod down whose eviction the server refused after the dry run", async () => {
+  it("do not call a pod down whose eviction the server refused after the dry run", async () => {
     const scene = await CoresInRollout.open("abcd");
     const evict = scene.cluster.evict.bind(scene.cluster);
     const refusal = new ApiError({ status: 403, reason: "Forbidden", message: "change freeze" });
@@ -53,12 +53,12 @@ describe("restarts", () => {
     assert.doesNotMatch(error, /Still down/);
   });
 
-  test("are refused for the only validator of a network", async () => {
+  it("are refused for the only validator of a network", async () => {
     const scene = await CoresInRollout.open("a");
     assert.match((await scene.run("--yes --restart=all")).error, /it is the only validator of its network/);
   });
 
-  test("take a pod that is down first, and no healthy one until it is back", async () => {
+  it("take a pod that is down first, and no healthy one until it is back", async () => {
     const scene = await CoresInRollout.open("abcd");
     scene.broken.add("c-0");
     await scene.cluster.crash("c-0");
@@ -69,7 +69,7 @@ describe("restarts", () => {
     assert.deepEqual(scene.cluster.history, evictions("c"));
   });
 
-  test("do not count on a validator that stopped a moment ago, and say who is missing", async () => {
+  it("do not count on a validator that stopped a moment ago, and say who is missing", async () => {
     const scene = await CoresInRollout.open("abcd");
     await scene.clock.advance(3_600_000);
     await scene.cluster.crash("d-0");
@@ -78,7 +78,7 @@ describe("restarts", () => {
     assert.deepEqual(scene.cluster.history, []);
   });
 
-  test("count validators outside the cluster, and wait while one of them is missing", async () => {
+  it("count validators outside the cluster, and wait while one of them is missing", async () => {
     const scene = await CoresInRollout.open("ab");
     for (const name of ["x", "y"]) await scene.start(name, true);
     await scene.stop("y");
@@ -91,7 +91,7 @@ describe("restarts", () => {
     assert.deepEqual([code, scene.cluster.history, scene.mostStopped], [0, evictions("ab"), 1]);
   });
 
-  test("keep the hub of a star until the others are connected without it", async () => {
+  it("keep the hub of a star until the others are connected without it", async () => {
     const scene = await CoresInRollout.open("abcd", { bare: true, connected: false });
     scene.connect("a-0");
     await scene.clock.advance(60_000);
@@ -101,7 +101,7 @@ describe("restarts", () => {
     assert.ok(scene.oldestLedger <= 5);
   });
 
-  test("stop if a running Core can't be asked", async () => {
+  it("stop if a running Core can't be asked", async () => {
     const scene = await CoresInRollout.open("abcde", { threshold: 3 });
     await scene.clock.advance(600_000);
     scene.core("e-0").fault = "reset";
@@ -112,7 +112,7 @@ describe("restarts", () => {
     assert.deepEqual(scene.cluster.history, []);
   });
 
-  test("respect a PodDisruptionBudget, and offer --disable-eviction", async () => {
+  it("respect a PodDisruptionBudget, and offer --disable-eviction", async () => {
     const scene = await CoresInRollout.open("abcd");
     const metadata = { namespace, name: "all" };
     await scene.cluster.add({
@@ -128,7 +128,7 @@ describe("restarts", () => {
     assert.deepEqual(scene.cluster.history, ["delete a-0"]);
   });
 
-  test("never remove a pod that nothing would replace, even if forced", async () => {
+  it("never remove a pod that nothing would replace, even if forced", async () => {
     const scene = await CoresInRollout.open("abc");
     const set = (name: string) => ({ apiVersion: "apps/v1", kind: "StatefulSet", namespace, name });
     await scene.cluster.delete(set("a"), call);
@@ -140,7 +140,7 @@ describe("restarts", () => {
     assert.deepEqual(scene.cluster.history, []);
   });
 
-  test("leave a pod alone whose replacement would not be labeled as a validator", async () => {
+  it("leave a pod alone whose replacement would not be labeled as a validator", async () => {
     const scene = await CoresInRollout.open("abcd");
     const body = { spec: { template: { metadata: { labels: { "stellar.org/node-type": null } } } } };
     const set = { apiVersion: "apps/v1", kind: "StatefulSet", namespace, name: "a" };
@@ -152,7 +152,7 @@ describe("restarts", () => {
     assert.deepEqual(scene.cluster.history, []);
   });
 
-  test("wait for the webhook, and stop if a new pod has no agent all the same", async () => {
+  it("wait for the webhook, and stop if a new pod has no agent all the same", async () => {
     const scene = await CoresInRollout.open("abcd", { bare: true });
     await scene.cluster.install("1.2.3", { available: 0 });
     assert.match(
@@ -172,7 +172,7 @@ describe("restarts", () => {
     assert.deepEqual(scene.cluster.history, evictions("a"));
   });
 
-  test("show a catch-up, and go on only after it", async () => {
+  it("show a catch-up, and go on only after it", async () => {
     const scene = await CoresInRollout.open("abcdefg", { bare: true });
     const { output } = await scene.run("--yes --restart --timeout=90s", () => {
       if (scene.cluster.history.length > 0) scene.core("a-0").script = { state: "Catching up" };
@@ -186,7 +186,7 @@ describe("restarts", () => {
     assert.deepEqual(scene.cluster.history, evictions("a"));
   });
 
-  test("of all pods go on after Ctrl-C without taking a pod twice", async () => {
+  it("of all pods go on after Ctrl-C without taking a pod twice", async () => {
     const scene = await CoresInRollout.open("abcd");
     const { error } = await scene.run("--yes --restart=all", ({ interruption }) => {
       if (scene.cluster.history.length === 2) interruption.abort();
@@ -197,7 +197,7 @@ describe("restarts", () => {
     assert.deepEqual([scene.cluster.history, scene.mostStopped], [evictions("abcd"), 1]);
   });
 
-  test("of two runs at once take turns, even where the quorum could spare two", async () => {
+  it("of two runs at once take turns, even where the quorum could spare two", async () => {
     const scene = await CoresInRollout.open("abcdefg");
     const other = scene.begin("--yes --restart=all -l app=a");
     const own = await scene.run("--yes --restart=all -l app=b");
@@ -208,7 +208,7 @@ describe("restarts", () => {
 });
 
 describe("after a cold start", () => {
-  test("a network that stands still without agents starts again", async () => {
+  it("a network that stands still without agents starts again", async () => {
     const scene = await CoresInRollout.open("abcd", { bare: true, connected: false });
     const { code, output } = await scene.run("--yes --restart");
     assert.match(output, /a-0: evicted: its network stands still/);
@@ -216,7 +216,7 @@ describe("after a cold start", () => {
     assert.equal(scene.core("a-0").state, "Synced!");
   });
 
-  test("it goes on if one restart is not enough", async () => {
+  it("it goes on if one restart is not enough", async () => {
     const scene = await CoresInRollout.open("abcd");
     for (const pod of ["a-0", "b-0", "c-0"]) await scene.cluster.crash(pod);
     await scene.clock.advance(90_000);
@@ -225,7 +225,7 @@ describe("after a cold start", () => {
     assert.match(output, /Done: 0 upgraded in place, 4 restarted/);
   });
 
-  test("a network that stands still with agents is left alone", async () => {
+  it("a network that stands still with agents is left alone", async () => {
     const scene = await CoresInRollout.open("abcd");
     for (const letter of "abcd") scene.network.cut(scene.core(`${letter}-0`));
     await scene.clock.advance(90_000);

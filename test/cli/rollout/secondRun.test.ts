@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { describe, test } from "node:test";
+import { describe, it } from "node:test";
 import { agentOf } from "../../../cli/cluster/podContainers.ts";
 import { labels } from "../../../lib/contract/names.ts";
 import { isReady } from "../../../webhook/provision/survey/podHealth.ts";
@@ -10,7 +10,7 @@ function core(tag: string): object {
 }
 
 describe("a pod is back only when it is ready", () => {
-  test("so one of two RPC servers always serves, also after Ctrl-C", async () => {
+  it("so one of two RPC servers always serves, also after Ctrl-C", async () => {
     const scene = await CoresInRollout.open("abcd");
     await scene.addWatchers("rpc", 2);
     scene.cluster.delays.ready = 60_000;
@@ -25,14 +25,14 @@ describe("a pod is back only when it is ready", () => {
     );
   });
 
-  test("so a budget that awaits a probe does not end the run", async () => {
+  it("so a budget that awaits a probe does not end the run", async () => {
     const scene = await CoresInRollout.open("abcd");
     await scene.cluster.addBudget(3);
     scene.cluster.delays.ready = 60_000;
     assert.equal((await scene.run("--yes --restart=all -l app!=c,app!=d")).error, "");
   });
 
-  test("and a budget that awaits another workload's new pod is waited for", async () => {
+  it("and a budget that awaits another workload's new pod is waited for", async () => {
     const scene = await CoresInRollout.open("abcd");
     scene.cluster.delays.ready = 150_000;
     await scene.addWatchers("rpc", 1);
@@ -46,7 +46,7 @@ describe("a pod is back only when it is ready", () => {
 
 describe("after Ctrl-C", () => {
   for (const token of ["--token secret", "--token=secret"])
-    test(`the printed command does not repeat ${token}`, async () => {
+    it(`the printed command does not repeat ${token}`, async () => {
       const scene = await CoresInRollout.open("abcd");
       await scene.clock.advance(600_000);
       const { error } = await scene.run(`--yes --restart=all ${token}`, undefined, interruptedAt(/evicted/));
@@ -61,7 +61,7 @@ describe("after Ctrl-C", () => {
     ["listen", ""],
     ["ready", ""],
   ] as const)
-    test(`the next run${flags} waits for a pod that takes long to ${phase}`, async () => {
+    it(`the next run${flags} waits for a pod that takes long to ${phase}`, async () => {
       const scene = await CoresInRollout.open("abcd");
       await scene.clock.advance(600_000);
       scene.cluster.delays[phase] = 90_000;
@@ -81,7 +81,7 @@ describe("after Ctrl-C", () => {
       assert.match(output, /b-0: waiting: stellar\/a-0 is not back yet/);
     });
 
-  test("--force waits for a starting Core even though the network has stopped", async () => {
+  it("--force waits for a starting Core even though the network has stopped", async () => {
     const scene = await CoresInRollout.open("abc");
     scene.cluster.delays.listen = 90_000;
     const first = await scene.run("--yes --restart=all --force", undefined, interruptedAt(/evicted/));
@@ -89,7 +89,7 @@ describe("after Ctrl-C", () => {
     assert.deepEqual([(await scene.run(printedCommand(first))).error, scene.mostStopped], ["", 1]);
   });
 
-  test("a run with nothing to do names the pod that is still down", async () => {
+  it("a run with nothing to do names the pod that is still down", async () => {
     const scene = await CoresInRollout.open("abcd");
     await scene.cluster.crash("d-0");
     assert.equal((await scene.run("")).output, "Nothing to do for 4 pods.\nStill down: stellar/d-0\n");
@@ -102,7 +102,7 @@ describe("a template that broke one pod breaks no other, however long ago that w
     ["abcdefg", 1, "--restart=all --force"],
     ["a", 7, "--restart=all"],
   ] as const)
-    test(`with ${sets.length} StatefulSets and ${line}`, async () => {
+    it(`with ${sets.length} StatefulSets and ${line}`, async () => {
       const scene = await CoresInRollout.open(sets, { replicas });
       for (const name of sets) await scene.cluster.changeTemplate(name, core("crashes"));
       const first = await scene.run(`--yes ${line} --timeout=60s`);
@@ -112,7 +112,7 @@ describe("a template that broke one pod breaks no other, however long ago that w
       assert.deepEqual(scene.cluster.history, ["evict a-0"]);
     });
 
-  test("nor does an agent that crashes", async () => {
+  it("nor does an agent that crashes", async () => {
     const scene = await CoresInRollout.open("abcd", { bare: true });
     await scene.cluster.install("crashes");
     await scene.run("--yes --restart --timeout=30s");
@@ -124,7 +124,7 @@ describe("a template that broke one pod breaks no other, however long ago that w
     assert.deepEqual(scene.cluster.history, ["evict a-0"]);
   });
 
-  test("and a corrected template repairs that pod first", async () => {
+  it("and a corrected template repairs that pod first", async () => {
     const scene = await CoresInRollout.open("a", { replicas: 4 });
     await scene.cluster.changeTemplate("a", core("crashes"));
     await scene.run("--yes --restart=outdated --timeout=30s");
@@ -141,7 +141,7 @@ describe("a template that broke one pod breaks no other, however long ago that w
 });
 
 describe("--restart=outdated", () => {
-  test("takes only pods whose template has changed, and goes on without another option", async () => {
+  it("takes only pods whose template has changed, and goes on without another option", async () => {
     const scene = await CoresInRollout.open("abcd");
     for (const name of "bcd") await scene.cluster.changeTemplate(name, core("28"));
     assert.match((await scene.run("--restart")).output, /^Nothing to do/);
@@ -157,7 +157,7 @@ describe("--restart=outdated", () => {
 });
 
 describe("the first adoption", () => {
-  test("restarts the pods of a template that has just got its label, one at a time", async () => {
+  it("restarts the pods of a template that has just got its label, one at a time", async () => {
     const scene = await CoresInRollout.open("v", { replicas: 4, labels: {} });
     assert.match((await scene.run("--yes --restart")).output, /^No validator pods found/);
     await scene.cluster.changeTemplate("v", { metadata: { labels: { [labels.nodeType]: "Validator" } } });
@@ -169,7 +169,7 @@ describe("the first adoption", () => {
 });
 
 describe("--skip", () => {
-  test("leaves out a pod that can't be asked, and restarts the others", async () => {
+  it("leaves out a pod that can't be asked, and restarts the others", async () => {
     const scene = await CoresInRollout.open("abcd");
     scene.core("d-0").fault = "reset";
     const { output } = await scene.run("--yes --restart=all --skip d-0");
@@ -177,7 +177,7 @@ describe("--skip", () => {
     assert.deepEqual(scene.cluster.history, ["evict a-0", "evict b-0", "evict c-0"]);
   });
 
-  test("keeps the quorum check", async () => {
+  it("keeps the quorum check", async () => {
     const scene = await CoresInRollout.open("abcd");
     await scene.cluster.crash("d-0");
     const { error } = await scene.run("--yes --restart=all --skip stellar/d-0 --timeout=30s");
@@ -185,7 +185,7 @@ describe("--skip", () => {
     assert.deepEqual(scene.cluster.history, []);
   });
 
-  test("is offered for a Core that can't be asked, and --force is not", async () => {
+  it("is offered for a Core that can't be asked, and --force is not", async () => {
     const scene = await CoresInRollout.open("abcd");
     await scene.clock.advance(600_000);
     scene.core("d-0").fault = "reset";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { describe, test } from "node:test";
+import { describe, it } from "node:test";
 import { agentOf } from "../../../cli/cluster/podContainers.ts";
 import type { RolloutReport } from "../../../cli/rollout/RolloutReport.ts";
 import { annotations } from "../../../lib/contract/names.ts";
@@ -17,7 +17,7 @@ function versionOf({ cluster }: CoresInRollout, pod: string): string | undefined
 }
 
 describe("an upgrade in place", () => {
-  test("changes each agent's image, restarts no Core, and leaves nothing to do", async () => {
+  it("changes each agent's image, restarts no Core, and leaves nothing to do", async () => {
     const scene = await upgradedTo("2.0.0");
     const { code, output } = await scene.run("--yes");
     assert.equal(code, 0);
@@ -30,7 +30,7 @@ describe("an upgrade in place", () => {
     assert.equal((await scene.run("")).output, "Nothing to do for 3 pods.\n");
   });
 
-  test("marks a pod with its new agent's version if the chart does not know the webhook's", async () => {
+  it("marks a pod with its new agent's version if the chart does not know the webhook's", async () => {
     const scene = await upgradedTo("2.0.0", { version: "unknown" });
     await scene.run("--yes");
     assert.equal(versionOf(scene, "a-0"), "2.0.0");
@@ -42,7 +42,7 @@ describe("an upgrade in place", () => {
     ["misconfigured", /^stellar\/a-0: the new agent has stopped: RELOAD is invalid/],
     ["blind", /timed out after 300 s: the new agent reports Core as unreachable; the old one as healthy/],
   ] as const)
-    test(`puts the old image back and stops if the new one is ${tag}`, async () => {
+    it(`puts the old image back and stops if the new one is ${tag}`, async () => {
       const scene = await upgradedTo(tag);
       const { error } = await scene.run("--yes");
       assert.match(error, reason);
@@ -51,7 +51,7 @@ describe("an upgrade in place", () => {
       assert.equal(versionOf(scene, "a-0"), "1.2.3");
     });
 
-  test("puts an unconfirmed image back at Ctrl-C, and a second run goes on", async () => {
+  it("puts an unconfirmed image back at Ctrl-C, and a second run goes on", async () => {
     const scene = await upgradedTo("2.0.0");
     const terminal = interruptedAt(/b-0: waiting/);
     assert.match(
@@ -62,7 +62,7 @@ describe("an upgrade in place", () => {
     assert.match((await scene.run("--yes")).output, /Done: 2 upgraded in place/);
   });
 
-  test("does not spread an image that already fails in one pod", async () => {
+  it("does not spread an image that already fails in one pod", async () => {
     const scene = await upgradedTo("absent");
     await scene.cluster.addValidator("d");
     assert.match(
@@ -72,7 +72,7 @@ describe("an upgrade in place", () => {
     assert.deepEqual(scene.cluster.history, []);
   });
 
-  test("repairs a pod whose image could not be pulled", async () => {
+  it("repairs a pod whose image could not be pulled", async () => {
     const scene = await upgradedTo("absent");
     await scene.cluster.addValidator("d");
     await scene.cluster.install("1.2.3");
@@ -80,7 +80,7 @@ describe("an upgrade in place", () => {
     assert.deepEqual(scene.cluster.history, ["image d-0 1.2.3"]);
   });
 
-  test("leaves a pod the image of its annotation", async () => {
+  it("leaves a pod the image of its annotation", async () => {
     const scene = await CoresInRollout.open("");
     await scene.cluster.addValidator("a", { annotations: { [annotations.agentImage]: "own/agent:7" } });
     await scene.cluster.install("2.0.0");
@@ -91,7 +91,7 @@ describe("an upgrade in place", () => {
 });
 
 describe("the command", () => {
-  test("changes nothing in a dry run, without a terminal, or after a no", async () => {
+  it("changes nothing in a dry run, without a terminal, or after a no", async () => {
     const scene = await upgradedTo("2.0.0");
     assert.match((await scene.run("--dry-run")).output, /dry run: nothing was changed/);
     assert.match((await scene.run("")).error, /add --yes or --dry-run/);
@@ -104,7 +104,7 @@ describe("the command", () => {
     assert.equal(terminal.remarks, "Upgrade 3 pods in place and restart 0 pods? [y/N] ");
   });
 
-  test("takes only the pods that -l selects, and prints only JSON with -o json", async () => {
+  it("takes only the pods that -l selects, and prints only JSON with -o json", async () => {
     const scene = await upgradedTo("2.0.0");
     const { pods, result } = JSON.parse(
       (await scene.run("-y -n stellar -l app=b -o json")).output,
@@ -115,7 +115,7 @@ describe("the command", () => {
     );
   });
 
-  test("names every missing right before it changes anything", async () => {
+  it("names every missing right before it changes anything", async () => {
     const scene = await upgradedTo("2.0.0");
     for (const right of ["create pods/eviction", "get pods/portforward", "update leases"])
       scene.cluster.denied.add(right);
@@ -137,7 +137,7 @@ describe("the command", () => {
     ["--restart=all --created-before today", /must be a time such as/],
     ["-n stelar", /"stelar" not found/],
   ] as const)
-    test(`refuses ${line}`, async () => {
+    it(`refuses ${line}`, async () => {
       assert.match((await (await CoresInRollout.open("")).run(line)).error, message);
     });
 });

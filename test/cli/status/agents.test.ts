@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { describe, test } from "node:test";
+import { describe, it } from "node:test";
 import { parse } from "yaml";
 import type { ClusterApi } from "../../../cli/cluster/openCluster.ts";
 import { assessStatus } from "../../../cli/status/assessStatus.ts";
@@ -41,7 +41,7 @@ function injectedPod(name: string, golden: string): ClusterPod {
 }
 
 describe("an agent's own words", () => {
-  test("are read as this project's agents say them", () => {
+  it("are read as this project's agents say them", () => {
     const report = readAgentReport({
       version: "1.2.3",
       leadership: { role: "leading", epoch: 3 },
@@ -94,7 +94,7 @@ describe("an agent's own words", () => {
     });
   });
 
-  test("may lack anything but a version", () => {
+  it("may lack anything but a version", () => {
     assert.deepEqual(readAgentReport({ version: "0.9" }), {
       version: "0.9",
       core: { verdict: "unknown", reason: "", detail: "" },
@@ -110,7 +110,7 @@ describe("an agent's own words", () => {
       assert.equal(readAgentReport(other), undefined);
   });
 
-  test("may hold what can't be made a number", () => {
+  it("may hold what can't be made a number", () => {
     const peers = { source: "file", hash: "ab", differs: { seconds: 1, count: { toString: 1, valueOf: 1 } } };
     assert.deepEqual(readAgentReport({ version: "1", peers })?.view?.differs, { seconds: 1, count: 0 });
   });
@@ -120,7 +120,7 @@ const forwardPod = () =>
   Promise.reject(new ApiError({ status: 403, reason: "Forbidden", message: "no port-forward" }));
 
 describe("agents are asked", () => {
-  test("through the API server, at their own port also on the node's network, one that is silent keeps nobody up, and one that has ended is left alone", async () => {
+  it("through the API server, at their own port also on the node's network, one that is silent keeps nobody up, and one that has ended is left alone", async () => {
     const asked: string[] = [];
     const api = {
       forwardPod,
@@ -151,7 +151,7 @@ describe("agents are asked", () => {
   });
 });
 
-test("answers that do not match the schema of /status are shown, with one note that names the field", async () => {
+it("answers that do not match the schema of /status are shown, with one note that names the field", async () => {
   const world = new Simulation(1);
   await world.open();
   await world.time.runUntil(5_000);
@@ -180,7 +180,7 @@ test("answers that do not match the schema of /status are shown, with one note t
   ]);
 });
 
-test("an agent that a mesh's proxy hides is unreachable, and not a matter of the user's rights", async () => {
+it("an agent that a mesh's proxy hides is unreachable, and not a matter of the user's rights", async () => {
   const refusal = new ApiError({ status: 403, reason: "Forbidden", message: "RBAC: access denied" });
   const rights: unknown[] = [];
   const readStatus = async (isAllowed: boolean) => {
@@ -201,7 +201,7 @@ test("an agent that a mesh's proxy hides is unreachable, and not a matter of the
   assert.deepEqual(rights, [right, right], "the server is asked more than once about one namespace");
 });
 
-test("agents that can't be asked are no failure of the rest, even if nothing is known of the user's rights", async () => {
+it("agents that can't be asked are no failure of the rest, even if nothing is known of the user's rights", async () => {
   const refusal = new ApiError({ status: 403, reason: "Forbidden", message: "no" });
   const api = {
     forwardPod,
@@ -217,7 +217,7 @@ test("agents that can't be asked are no failure of the rest, even if nothing is 
   );
 });
 
-test("an agent that answers for another pod, as on a shared node, is not taken for this one's", async () => {
+it("an agent that answers for another pod, as on a shared node, is not taken for this one's", async () => {
   const pod = { namespace: "validators", name: "alpha-0", uid: "alpha-0" };
   const api = { proxyPod: () => Promise.resolve({ version: "1", pod }) } as unknown as ClusterApi;
   const pods = [injectedPod("alpha-0", "host-network"), injectedPod("beta-0", "host-network")];
@@ -230,11 +230,11 @@ test("an agent that answers for another pod, as on a shared node, is not taken f
 });
 
 describe("what agents say", () => {
-  test("is nothing to worry about when all is well", () => {
+  it("is nothing to worry about when all is well", () => {
     assert.deepEqual(codes(agentAnswer("alpha"), agentAnswer("beta")), []);
   });
 
-  test("shows who can't be asked, sees other validators or no API, waits for Core, or lacks peers", () => {
+  it("shows who can't be asked, sees other validators or no API, waits for Core, or lacks peers", () => {
     const core = { verdict: "able", reason: "not-synced", detail: "Core's state is Catching up" };
     const view = { source: "picture", reason: "its answer is up to date", hash: "00" };
     const peer = { namespace: "validators", name: "beta", peerString: "10.0.0.2:11625", planned: true };
@@ -250,7 +250,7 @@ describe("what agents say", () => {
     );
   });
 
-  test("is compared with the list of the release that serves its namespace", () => {
+  it("is compared with the list of the release that serves its namespace", () => {
     const view = { source: "picture", reason: "its answer is up to date", hash: "00" };
     const agents = new Map([["elsewhere/v-0", agentAnswer("alpha", { view })]]);
     const { findings } = assessStatus(statusObservation({ ...besideAnotherRelease(), agents }));
@@ -260,7 +260,7 @@ describe("what agents say", () => {
     );
   });
 
-  test("shows agents that use a file or a stale picture, or whose mounted list has long differed", () => {
+  it("shows agents that use a file or a stale picture, or whose mounted list has long differed", () => {
     const answer = agentAnswer("alpha");
     assert.ok(answer.state === "seen" && answer.value.view);
     const { view } = answer.value;
@@ -272,7 +272,7 @@ describe("what agents say", () => {
     assert.deepEqual(differing(601), ["warning mounted-list-differs"]);
   });
 
-  test("shows a quorum that one more failure ends: a warning, or a note when nobody is missing", () => {
+  it("shows a quorum that one more failure ends: a warning, or a note when nobody is missing", () => {
     assert.deepEqual(codes(agentAnswer("alpha", { quorum: quorum(3, 2) })), []);
     assert.deepEqual(codes(agentAnswer("alpha", { quorum: quorum(2, 1) })), ["warning quorum-at-risk"]);
     assert.deepEqual(codes(agentAnswer("alpha", { quorum: quorum(3, 1) })), ["note quorum-at-risk"]);
@@ -281,7 +281,7 @@ describe("what agents say", () => {
     assert.deepEqual(stopped, ["warning core-not-healthy"], "the figures are of the last ledger");
   });
 
-  test("describes the state of an unhealthy Core", () => {
+  it("describes the state of an unhealthy Core", () => {
     const core = { verdict: "able", reason: "not-synced", detail: "Core's state is Catching up" };
     const agents = new Map([["validators/v-0", agentAnswer("alpha", { core, confirmed: false })]]);
     const status = assessStatus(statusObservation({ agents }));
@@ -289,13 +289,13 @@ describe("what agents say", () => {
     assert.match(renderStatus(status), /testnet {2}not synced {2}1 of 1\n$/);
   });
 
-  test("is one unknown, however many agents the user may not ask", () => {
+  it("is one unknown, however many agents the user may not ask", () => {
     const forbidden = { state: "forbidden", detail: "may not get pods/proxy" } as const;
     assert.deepEqual(codes(forbidden, forbidden), ["unknown not-visible"]);
     assert.deepEqual(codes(forbidden, agentAnswer("alpha"), forbidden), ["unknown not-visible"]);
   });
 
-  test("stands in a table, the leader marked, the silent with the reason", () => {
+  it("stands in a table, the leader marked, the silent with the reason", () => {
     const agents = new Map([
       ["validators/alpha-0", agentAnswer("beta", { lastError: "timeout", quorum: quorum(3, 2) })],
       ["validators/beta-0", { state: "unreachable", detail: "no route" } as const],
@@ -331,25 +331,25 @@ describe("a network that closes no ledgers", () => {
     return assessStatus(statusObservation({ agents })).findings[0];
   };
 
-  test("has stopped, also by agents that report no quorum set", () => {
+  it("has stopped, also by agents that report no quorum set", () => {
     assert.match(
       first({}, {})?.detail ?? "",
       /^network testnet has closed no ledger since 2026-02-28 23:55:10 UTC, 5 min ago/,
     );
   });
 
-  test("has not stopped while one Core catches up or closes ledgers", () => {
+  it("has not stopped while one Core catches up or closes ledgers", () => {
     assert.equal(first({}, { core: { ...stalled, state: "Catching up" } })?.code, "core-not-healthy");
     assert.equal(first({}, { core: { ...stalled, ledgerAgeSeconds: 2 } })?.code, "core-not-healthy");
   });
 
-  test("is not judged by a Core that is cut off from one that can't be asked", () => {
+  it("is not judged by a Core that is cut off from one that can't be asked", () => {
     const peer = { namespace: "validators", name: "beta", peerString: "10.0.0.2:11625", planned: true };
     assert.equal(first({ peers: [{ ...peer, state: "unreached" }] }, undefined)?.code, "core-not-healthy");
   });
 });
 
-test("a network without a name is not printed as a blank", () => {
+it("a network without a name is not printed as a blank", () => {
   const list = { revision: "1.1", hash: "", peers: 2, networks: { "": 2 } };
   assert.match(renderStatus({ ...assessStatus(statusObservation()), list }), /2 peers \(unnamed 2\)/);
 });

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { describe, test } from "node:test";
+import { describe, it } from "node:test";
 import { assessStatus } from "../../../cli/status/assessStatus.ts";
 import { renderStatus } from "../../../cli/status/renderStatus.ts";
 import type { StatusObservation } from "../../../cli/status/StatusObservation.ts";
@@ -39,7 +39,7 @@ function listWith(data: Readonly<Record<string, string>>): StatusObservation["li
   return { state: "seen", value: { ...peersConfigMap("stellar-system"), data } };
 }
 
-test("a cluster in good health has no findings", () => {
+it("a cluster in good health has no findings", () => {
   const status = assessStatus(statusObservation());
   assert.deepEqual(status.findings, []);
   assert.equal(status.list?.revision, "3.7");
@@ -54,28 +54,28 @@ test("a cluster in good health has no findings", () => {
 describe("the list", () => {
   const { data = {} } = peersConfigMap("stellar-system");
 
-  test("is missing: then missing copies are no news", () => {
+  it("is missing: then missing copies are no news", () => {
     assert.deepEqual(codes({ list: absent, copies: seen() }), ["problem list-missing"]);
   });
 
-  test("is there, and empty before the first agent", () => {
+  it("is there, and empty before the first agent", () => {
     assert.deepEqual(
       codes({ list: listWith({}), copies: seen({ ...peersConfigMap("validators"), data: {} }) }),
       ["warning list-missing"],
     );
   });
 
-  test("can't be used", () => {
+  it("can't be used", () => {
     const list = listWith({ ...data, "peers.json": "[" });
     assert.deepEqual(codes({ list }), ["problem list-invalid", "warning copy-behind"]);
   });
 
-  test("was edited", () => {
+  it("was edited", () => {
     const list = listWith({ ...data, "peers.json": "[]" });
     assert.ok(codes({ list }).includes("warning list-edited"));
   });
 
-  test("lacks a validator", () => {
+  it("lacks a validator", () => {
     const stellarNodes = seen(
       stellarNode("alpha"),
       stellarNode("gamma", { nodeType: "VALIDATOR" }),
@@ -92,7 +92,7 @@ describe("the list", () => {
     assert.deepEqual(codes({ stellarNodes: absent }), []);
   });
 
-  test("lacks a validator whose namespace is not enabled", () => {
+  it("lacks a validator whose namespace is not enabled", () => {
     const stellarNodes = seen(stellarNode("alpha"), stellarNode("gamma", undefined, "elsewhere"));
     const { findings, verdict } = assessStatus(statusObservation({ stellarNodes }));
     const [finding] = findings;
@@ -107,24 +107,24 @@ describe("the list", () => {
     assert.ok(unseen.some(({ detail }) => detail === "StellarNode elsewhere/gamma"));
   });
 
-  test("lacks very many validators: some of them are named", () => {
+  it("lacks very many validators: some of them are named", () => {
     const stellarNodes = seen(...Array.from({ length: 50 }, (_, index) => stellarNode(`v${index}`)));
     assert.equal(codes({ stellarNodes }).length, 10);
   });
 });
 
 describe("the leader", () => {
-  test("is not there", () => {
+  it("is not there", () => {
     assert.deepEqual(codes({ lease: absent }), ["problem leader-missing"]);
     assert.deepEqual(codes({ lease: leaseWith({ holderIdentity: "" }) }), ["problem leader-missing"]);
   });
 
-  test("is silent", () => {
+  it("is silent", () => {
     const late = leaseWith({ renewTime: "2026-02-28T23:59:00Z" });
     assert.deepEqual(codes({ lease: late }), ["problem leader-silent"]);
   });
 
-  test("is silent, too, when its Lease was renewed in the future; clocks may differ a little", () => {
+  it("is silent, too, when its Lease was renewed in the future; clocks may differ a little", () => {
     const { findings, leader } = assessStatus(
       statusObservation({ lease: leaseWith({ renewTime: "2036-03-01T00:00:10Z" }) }),
     );
@@ -140,13 +140,13 @@ describe("the leader", () => {
     ]);
   });
 
-  test("can't be there before there is an agent", () => {
+  it("can't be there before there is an agent", () => {
     assert.deepEqual(codes({ lease: absent, pods: seen() }), ["note leader-missing"]);
   });
 });
 
 describe("namespaces", () => {
-  test("without a copy, or with one that is behind", () => {
+  it("without a copy, or with one that is behind", () => {
     assert.deepEqual(codes({ copies: seen() }), ["problem copy-missing"]);
     const { findings, namespaces } = assessStatus(
       statusObservation({ copies: seen(peersConfigMap("validators", "3.5")) }),
@@ -155,12 +155,12 @@ describe("namespaces", () => {
     assert.equal(namespaces[0]?.copy, "behind");
   });
 
-  test("the list's own needs no copy", () => {
+  it("the list's own needs no copy", () => {
     const namespaces = seen(namespaceObject("stellar-system"));
     assert.deepEqual(codes({ namespaces, copies: seen() }), []);
   });
 
-  test("with pods that should have an agent", () => {
+  it("with pods that should have an agent", () => {
     const disabled = podObject("beta-green-0", false);
     const pods = seen(podObject("alpha-0", true), podObject("beta-0", false), {
       ...disabled,
@@ -178,7 +178,7 @@ describe("namespaces", () => {
     assert.deepEqual([namespaces[0]?.injectedPods, namespaces[0]?.barePods], [1, 1]);
   });
 
-  test("with pods that have ended or that the webhook does not see: these get no agent", () => {
+  it("with pods that have ended or that the webhook does not see: these get no agent", () => {
     const labeled = (name: string, tier: string): ClusterPod => {
       const { metadata, ...pod } = podObject(name, false);
       return { ...pod, metadata: { ...metadata, labels: { ...metadata.labels, tier } } };
@@ -194,7 +194,7 @@ describe("namespaces", () => {
     assert.equal(namespaces[0]?.barePods, 1);
   });
 
-  test("that another release serves: neither its copy nor its agents are compared with this one's", () => {
+  it("that another release serves: neither its copy nor its agents are compared with this one's", () => {
     const [old, pod] = [peersConfigMap("elsewhere", "1.1"), podObject("a", true, "1.0.0")];
     const { findings, namespaces } = assessStatus(
       statusObservation({
@@ -213,14 +213,14 @@ describe("namespaces", () => {
     );
   });
 
-  test("with agents of another version", () => {
+  it("with agents of another version", () => {
     const pods = seen(podObject("alpha-0", true, "1.0.0"), podObject("beta-0", true));
     assert.deepEqual(codes({ pods }), ["note agent-outdated"]);
     const { settings } = parseInjectionSettings({ AGENT_IMAGE: "unknown" }, "unknown");
     assert.deepEqual(codes({ pods, settings }), []);
   });
 
-  test("with agents of other settings, and never the one agent that has the new ones", () => {
+  it("with agents of other settings, and never the one agent that has the new ones", () => {
     const withSource = (name: string, value: string) => ({
       ...podObject(name, true),
       spec: {
@@ -254,7 +254,7 @@ describe("namespaces", () => {
     assert.deepEqual(named("auto", "auto"), ["agent-differs validators/beta-0"]);
   });
 
-  test("with agents of another image", () => {
+  it("with agents of another image", () => {
     const running = (image: string) => ({ containers: [{ name: "peer-agent", image }] });
     const pods = seen(
       { ...podObject("alpha-0", true), spec: running("agent:0") },
@@ -267,7 +267,7 @@ describe("namespaces", () => {
     );
   });
 
-  test("the one that was asked for is not enabled, or not there", () => {
+  it("the one that was asked for is not enabled, or not there", () => {
     const namespaces = seen(namespaceObject("dark", {}));
     assert.deepEqual(codes({ onlyNamespace: "dark", namespaces }), ["problem namespace-not-enabled"]);
     assert.deepEqual(codes({ onlyNamespace: "dark", namespaces: absent }), ["problem namespace-missing"]);
@@ -287,14 +287,14 @@ describe("what the user may not read", () => {
     agents: new Map(),
   };
 
-  test("is a finding each, and no problem", () => {
+  it("is a finding each, and no problem", () => {
     assert.deepEqual(
       codes(hidden),
       Array.from({ length: 8 }, () => "unknown not-visible"),
     );
   });
 
-  test("is unknown in the table, in JSON and in the report, which never say that all is well", () => {
+  it("is unknown in the table, in JSON and in the report, which never say that all is well", () => {
     const observation = statusObservation(hidden);
     const status = assessStatus(observation);
     assert.equal(status.verdict, "unknown");
@@ -309,17 +309,17 @@ describe("what the user may not read", () => {
     assert.match(fleetOf(observation).headline, /^Nothing wrong was found, but/);
   });
 
-  test("is no number of pods", () => {
+  it("is no number of pods", () => {
     const { namespaces } = assessStatus(statusObservation({ pods: unknown, agents: new Map() }));
     assert.deepEqual(namespaces, [{ name: "validators", copy: "current", revision: "3.7" }]);
   });
 
-  test("does not hide what is wrong", () => {
+  it("does not hide what is wrong", () => {
     assert.equal(assessStatus(statusObservation({ ...hidden, list: absent })).verdict, "wrong");
   });
 });
 
-test("people read problems first, then the facts, then the namespaces, then the agents", () => {
+it("people read problems first, then the facts, then the namespaces, then the agents", () => {
   const status = assessStatus(
     statusObservation({
       installations: seen(installation({ available: 1 })),
@@ -354,7 +354,7 @@ validators/beta-0           testnet  healthy  1 of 1
   );
 });
 
-test("the text says so when there is nothing to show", () => {
+it("the text says so when there is nothing to show", () => {
   const nothing = { list: absent, lease: absent, stellarNodes: absent, endpointSlices: absent } as const;
   const text = renderStatus(
     assessStatus(statusObservation({ ...nothing, namespaces: seen(), pods: seen(), agents: new Map() })),

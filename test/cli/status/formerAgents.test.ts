@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { it } from "node:test";
 import { assessStatus } from "../../../cli/status/assessStatus.ts";
 import { readAgentReport } from "../../../cli/status/readAgentReport.ts";
 import { statusObservation } from "../../../testkit/fixtures/statusObservation.ts";
@@ -16,15 +16,15 @@ function findings(reason: string, state?: string): readonly string[] {
   );
 }
 
-test("an old agent that dials nobody is a problem, although its Core is healthy", () => {
+it("an old agent that dials nobody is a problem, although its Core is healthy", () => {
   for (const reason of ["network-disagrees", "network-ambiguous", "no-own-entry", "no-document"])
     assert.deepEqual(findings(reason), ["problem agent-blocked"], reason);
 });
 
-test("an old agent that ignores a listed peer is a warning", () => {
+it("an old agent that ignores a listed peer is a warning", () => {
   assert.deepEqual(findings("healthy", "held-back"), ["warning agent-blocked"]);
 });
 
-test("an old agent that works is no finding", () => {
+it("an old agent that works is no finding", () => {
   assert.deepEqual(findings("healthy", "not-planned"), []);
 });

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { it } from "node:test";
 import { namesIn } from "../../../cli/bug-report/namesIn.ts";
 import type { ClusterApi } from "../../../cli/cluster/openCluster.ts";
 import { assessStatus } from "../../../cli/status/assessStatus.ts";
@@ -31,7 +31,7 @@ function fullPod(name: string, isInjected: boolean): ClusterPod {
   return { ...podObject(name, isInjected), spec, status: { phase: "Running" } };
 }
 
-test("the fields that status keeps are all that it, the dashboard and bug-report read", () => {
+it("the fields that status keeps are all that it, the dashboard and bug-report read", () => {
   const paths = { Pod: new Set<string>(), StellarNode: new Set<string>(), EndpointSlice: new Set<string>() };
   const seen = <T>(kind: keyof typeof paths, ...objects: T[]) =>
     ({ state: "seen", value: objects.map((object) => recordReads(object, paths[kind])) }) as const;
@@ -50,7 +50,7 @@ test("the fields that status keeps are all that it, the dashboard and bug-report
   assert.ok(paths.Pod.size > 10);
 });
 
-test("a trimmed pod's agent is still asked on its own port", async () => {
+it("a trimmed pod's agent is still asked on its own port", async () => {
   const ports: number[] = [];
   const api = { proxyPod: async ({ port }: { port: number }) => ports.push(port) } as unknown as ClusterApi;
   await observeAgents(

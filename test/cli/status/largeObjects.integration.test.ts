@@ -5,7 +5,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { test, type TestContext } from "node:test";
+import { it, type TestContext } from "node:test";
 import { runCommandLine } from "../../../cli/runCommandLine.ts";
 import { labels } from "../../../lib/contract/names.ts";
 import { RecordedTerminal } from "../../../testkit/programs/RecordedTerminal.ts";
@@ -64,7 +64,7 @@ async function status(t: TestContext, pods: readonly object[], busy = 0) {
 
 const manyLabels = Object.fromEntries(Array.from({ length: 9_000 }, (_, index) => [`label-${index}`, "x"]));
 
-test("status shows the fleet beside 32 pods of 9 MiB in a namespace that is not enabled", async (t) => {
+it("status shows the fleet beside 32 pods of 9 MiB in a namespace that is not enabled", async (t) => {
   const spec = { containers: [{ name: "core", env: [{ name: "A", value: "x".repeat(9 * mebibyte) }] }] };
   const large = Array.from({ length: 32 }, (_, index) => pod("tenant", `large-${index}`, { spec }));
   const { output, remarks } = await status(t, [...large, pod("validators", "alpha-0")]);
@@ -72,7 +72,7 @@ test("status shows the fleet beside 32 pods of 9 MiB in a namespace that is not 
   assert.equal(remarks, "");
 });
 
-test("status skips an oversized pod with a note, and reports it as not visible only in an enabled namespace", async (t) => {
+it("status skips an oversized pod with a note, and reports it as not visible only in an enabled namespace", async (t) => {
   const pods = ["tenant", "validators"].map((namespace) => pod(namespace, "large", { labels: manyLabels }));
   const { output, remarks } = await status(t, [...pods, pod("validators", "alpha-0")]);
   assert.match(remarks, /^ignoring Pod tenant\/large: .*\nignoring Pod validators\/large: .*\n$/);
@@ -81,7 +81,7 @@ test("status skips an oversized pod with a note, and reports it as not visible o
   assert.doesNotMatch(output, /tenant/);
 });
 
-test("status goes on after a 429 with Retry-After, and says why it pauses", async (t) => {
+it("status goes on after a 429 with Retry-After, and says why it pauses", async (t) => {
   const { output, remarks } = await status(t, [pod("validators", "alpha-0")], 1);
   assert.match(output, /validators\/alpha-0: it was created without one/);
   assert.equal(remarks, "the API server: HTTP 429: Too many requests; retrying in 1 s\n");

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { describe, test } from "node:test";
+import { describe, it } from "node:test";
 import { assessStatus } from "../../../cli/status/assessStatus.ts";
 import { renderStatus } from "../../../cli/status/renderStatus.ts";
 import { fleetObservation } from "../report/fleetObservation.ts";
@@ -9,7 +9,7 @@ describe("a status of 240 validators", () => {
   const observation = fleetObservation(200, 40);
   const status = assessStatus(observation);
 
-  test("folds findings of one kind, with the names of some pods", () => {
+  it("folds findings of one kind, with the names of some pods", () => {
     const text = renderStatus(status);
     const silent = status.findings.filter(({ code }) => code === "agent-unreachable").length;
     assert.ok(silent > 10);
@@ -19,20 +19,20 @@ describe("a status of 240 validators", () => {
     for (const { detail } of status.findings) assert.ok(wide.includes(detail), detail);
   });
 
-  test("fits a screen with --problems, however many pods have one", () => {
+  it("fits a screen with --problems, however many pods have one", () => {
     const text = renderStatus(status, { problems: true });
     assert.match(text, /\nand \d+ more\n$/);
     assert.ok(text.split("\n").length <= 50, `${text.split("\n").length} lines`);
   });
 
-  test("is short with --problems where all is well", () => {
+  it("is short with --problems where all is well", () => {
     const nobody = { isFailing: () => false, isSilent: () => false };
     const well = renderStatus(assessStatus(fleetObservation(200, 40, nobody)), { problems: true });
     assert.match(well, /\nnothing is wrong with \d+ agents\n$/);
     assert.ok(well.split("\n").length < 40);
   });
 
-  test("fits 80 columns, but for commands and links, which are to be copied", () => {
+  it("fits 80 columns, but for commands and links, which are to be copied", () => {
     const lines = renderStatus(assessStatus(statusObservation())).split("\n");
     const table = renderStatus(status).split("\n\n").slice(1).join("\n").split("\n");
     for (const line of [...lines, ...table]) assert.ok(line.length <= 80, line);

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { describe, test } from "node:test";
+import { describe, it } from "node:test";
 import type { ClusterApi } from "../../../cli/cluster/openCluster.ts";
 import { assessStatus } from "../../../cli/status/assessStatus.ts";
 import { observeStatus } from "../../../cli/status/observeStatus.ts";
@@ -44,7 +44,7 @@ async function readStatus({
   return { ...(leader && { leader }), codes: codes.join(), took };
 }
 
-test("a list that is not in the usual namespace may be elsewhere where the user can't see releases", async () => {
+it("a list that is not in the usual namespace may be elsewhere where the user can't see releases", async () => {
   const clock = new VirtualClock();
   const api = new MemoryApi({ clock });
   const readStatus = async () =>
@@ -60,18 +60,18 @@ test("a list that is not in the usual namespace may be elsewhere where the user 
 
 describe("a leader whose clock differs from this machine's", () => {
   for (const ahead of [-20_000, 20_000])
-    test(`by ${ahead / 1_000} s is not silent while it renews its Lease`, async () => {
+    it(`by ${ahead / 1_000} s is not silent while it renews its Lease`, async () => {
       const { codes, leader } = await readStatus({ ahead, renews: true });
       assert.equal(codes, "");
       assert.deepEqual(leader, { holder: "validators/a/a", epoch: 1 }, "nobody knows when it renewed");
     });
 
-  test("is silent once it renews no more", async () => {
+  it("is silent once it renews no more", async () => {
     const { codes, took } = await readStatus({ ahead: -20_000, renews: false });
     assert.deepEqual([codes, took], ["leader-silent", 6_000]);
   });
 
-  test("by a small amount is accepted without waiting", async () => {
+  it("by a small amount is accepted without waiting", async () => {
     const { codes, took } = await readStatus({ ahead: -5_000, renews: true });
     assert.deepEqual([codes, took], ["", 0]);
   });

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { describe, test } from "node:test";
+import { describe, it } from "node:test";
 import { namesIn } from "../../../cli/bug-report/namesIn.ts";
 import { nameReplacer } from "../../../cli/bug-report/redact.ts";
 import type { ClusterApi } from "../../../cli/cluster/openCluster.ts";
@@ -57,52 +57,52 @@ describe("a validator pod that is not listed", () => {
   const pod = podObject("v-0", true);
   const omission = { namespace: "validators", name: "own", reason: "no-peer-port", detail: "no port" };
 
-  test("is a problem with the reason that its agent gives, and the command for the Service", () => {
+  it("is a problem with the reason that its agent gives, and the command for the Service", () => {
     assert.equal(
       said(beside(pod, { listed: false, omission, omissions: [omission] })),
       "problem validator-not-listed validators/v-0: no-peer-port: no port => name the port peer or core-peer: kubectl -n validators edit service own",
     );
   });
 
-  test("gets a probable reason from a released agent, which names only the Service", () => {
+  it("gets a probable reason from a released agent, which names only the Service", () => {
     assert.match(
       said(beside(pod, { omissions: [omission] })),
       /^problem .*no-peer-port: probably because of own/,
     );
   });
 
-  test("is a problem even if no agent knows of it, and the chart's source may be the reason", () => {
+  it("is a problem even if no agent knows of it, and the chart's source may be the reason", () => {
     assert.match(said(beside(pod, {})), /^problem validator-not-listed validators\/v-0: no-service: /);
     const settings = { ...statusObservation().settings, discoverySource: "stellarnodes" as const };
     assert.match(said({ ...beside(pod, {}), settings }), /other-source: .*--set agent.discovery.source=auto/);
   });
 
-  test("is not blamed on a Service while the first agents are starting", () => {
+  it("is not blamed on a Service while the first agents are starting", () => {
     const agents = new Map([
       ["validators/v-0", { state: "unreachable", detail: "connection refused" } as const],
     ]);
     assert.match(said({ ...beside(pod), agents }), /validators\/v-0: not-published: no agent answers/);
   });
 
-  test("does not make a cluster without StellarNodes look as if it had no source", () => {
+  it("does not make a cluster without StellarNodes look as if it had no source", () => {
     const observation = statusObservation({ stellarNodes: { state: "absent" }, endpointSlices: seen() });
     assert.match(renderStatus(assessStatus(observation)), /^sources +labeled pods; no StellarNodes$/m);
   });
 
-  test("is only a note if it is suspended, or if agents dial its hostname", () => {
+  it("is only a note if it is suspended, or if agents dial its hostname", () => {
     const stellarNodes = seen(stellarNode("v", { nodeType: "Validator", suspended: true }));
     assert.match(said({ ...beside(pod, {}), stellarNodes }), /^note [^\n]*suspended[^\n]*$/);
     const omissions = [{ ...omission, name: "v", reason: "hostname-only" }];
     assert.match(said(beside(pod, { omissions })), /^note [^\n]*hostname-only[^\n]*$/);
   });
 
-  test("is no finding if it is a read replica of the operator's", () => {
+  it("is no finding if it is a read replica of the operator's", () => {
     const { metadata } = podObject("alpha-read-0", true);
     const own = { ...metadata.labels, [labels.managedBy]: "stellar-operator" };
     assert.equal(said(beside({ ...pod, metadata: { ...metadata, labels: own } }, {})), "");
   });
 
-  test("is never confirmed with zero peers, and neither the dashboard nor explain says that all is well", () => {
+  it("is never confirmed with zero peers, and neither the dashboard nor explain says that all is well", () => {
     const observation = statusObservation(beside(pod, { peers: [] }));
     const status = assessStatus(observation);
     assert.match(renderStatus(status, { wide: true }), /validators\/v-0 .* yes .* 0 of 0/);
@@ -124,7 +124,7 @@ describe("a validator pod that is not listed", () => {
 });
 
 describe("a Core without a planned peer", () => {
-  test("is a problem if its passphrase is that of other validators, though its agent is a released one", () => {
+  it("is a problem if its passphrase is that of other validators, though its agent is a released one", () => {
     const core = { verdict: "healthy", info: { network: "Test SDF Network ; September 2015" } };
     const { coreNetwork = "" } = readAgentReport({ version: "0.1.0", apply: { core } }) ?? {};
     assert.match(
@@ -133,7 +133,7 @@ describe("a Core without a planned peer", () => {
     );
   });
 
-  test("is a problem if its agent says so", () => {
+  it("is a problem if its agent says so", () => {
     const noPeers = { reason: "none-answers", detail: "refused" };
     assert.match(
       said(alphaSays({ peers: [], noPeers })),
@@ -141,12 +141,12 @@ describe("a Core without a planned peer", () => {
     );
   });
 
-  test("is none if it is the only validator of its network", () => {
+  it("is none if it is the only validator of its network", () => {
     assert.equal(said(alphaSays({ peers: [], coreNetwork: "custom-0123456789abcdef" })), "");
   });
 });
 
-test("each pod with a shared node id is a problem", () => {
+it("each pod with a shared node id is a problem", () => {
   const sharedNodeIds = [{ nodeId: "GABC", pods: ["drill/beta-0", "validators/beta-0"] }];
   assert.match(
     said(alphaSays({ sharedNodeIds })),
@@ -154,7 +154,7 @@ test("each pod with a shared node id is a problem", () => {
   );
 });
 
-test("peers at one address are a problem, also by the report of a released agent", () => {
+it("peers at one address are a problem, also by the report of a released agent", () => {
   const sharing = (...addresses: readonly string[]) => {
     const peers = addresses.map((address, index) => ({
       state: "connected",
@@ -188,14 +188,14 @@ function corePod(
 describe("a pod that looks like Core", () => {
   const about = (pod: ClusterPod) => said({ unlabeledPods: seen(pod) });
 
-  test("is restarted by rollout if its template has the label already", () => {
+  it("is restarted by rollout if its template has the label already", () => {
     assert.match(
       about(corePod("validators")),
       /has the label already, run kubectl stellar-peers rollout --restart -n validators/,
     );
   });
 
-  test("by its image or its port lacks the label, and the command patches its workload", () => {
+  it("by its image or its port lacks the label, and the command patches its workload", () => {
     const expected =
       /^warning validator-not-labeled validators\/core-0: .* kubectl -n validators patch statefulset core --type merge -p '\{/;
     assert.match(about(corePod("validators")), expected);
@@ -205,7 +205,7 @@ describe("a pod that looks like Core", () => {
     );
   });
 
-  test("of a Deployment names that, but a bug report without names shows neither it nor a node id", () => {
+  it("of a Deployment names that, but a bug report without names shows neither it nor a node id", () => {
     const pod = corePod("validators", undefined, { "pod-template-hash": "5d8f" });
     const owner = {
       apiVersion: "apps/v1",
@@ -222,12 +222,12 @@ describe("a pod that looks like Core", () => {
     assert.doesNotMatch(nameReplacer(namesIn(statusObservation(changes)))(said(changes)), /acme|GGGG/);
   });
 
-  test("may have a misspelled one", () => {
+  it("may have a misspelled one", () => {
     const pod = corePod("validators", undefined, { [labels.nodeType]: "validators" });
     assert.match(said(beside(pod)), /^warning validator-not-labeled .* is "validators", not "Validator"/);
   });
 
-  test("is left alone if it is Horizon, an exporter, a Job, or labeled as something else", () => {
+  it("is left alone if it is Horizon, an exporter, a Job, or labeled as something else", () => {
     const job = corePod("validators");
     for (const pod of [
       corePod("validators", { image: "stellar/stellar-horizon:2", ports: [{ containerPort: 11_625 }] }),
@@ -239,7 +239,7 @@ describe("a pod that looks like Core", () => {
       assert.equal(about(pod), "");
   });
 
-  test("in a namespace that is not enabled names that, too, unless the namespace is disabled", () => {
+  it("in a namespace that is not enabled names that, too, unless the namespace is disabled", () => {
     const labeled = (value: string) => ({
       namespaces: seen(namespaceObject("validators"), namespaceObject("new", { [labels.injection]: value })),
       unlabeledPods: seen(corePod("new")),
@@ -252,14 +252,14 @@ describe("a pod that looks like Core", () => {
     assert.equal(said(labeled("disabled")), "");
   });
 
-  test("may be hidden from the user, which is a note", () => {
+  it("may be hidden from the user, which is a note", () => {
     assert.match(
       said({ unlabeledPods: { state: "unknown", detail: "forbidden" } }),
       /^note not-visible pods without a label/,
     );
   });
 
-  test("is searched for in the whole cluster every five minutes, and in between where it was", async () => {
+  it("is searched for in the whole cluster every five minutes, and in between where it was", async () => {
     const call = { signal: new AbortController().signal };
     const api = new MemoryApi({ clock: new VirtualClock() });
     for (const name of ["a", "b"]) await api.create(namespaceObject(name), call);
@@ -292,7 +292,7 @@ describe("a pod that does not start", () => {
     return { ...podObject("v-0", true), status: { phase: "Pending", containerStatuses: [container] } };
   };
 
-  test("leads the findings if it is the webhook's, instead of the empty caBundle", () => {
+  it("leads the findings if it is the webhook's, instead of the empty caBundle", () => {
     const release = { ...installation({ caBundle: "", available: 0 }), pods: [waiting("webhook")] };
     assert.match(
       said({ installations: seen(release) }),
@@ -300,7 +300,7 @@ describe("a pod that does not start", () => {
     );
   });
 
-  test("is one finding if it is a validator's, not also a silent agent and a missing entry", () => {
+  it("is one finding if it is a validator's, not also a silent agent and a missing entry", () => {
     const agents = new Map([
       ...statusObservation().agents,
       ["validators/v-0", { state: "unreachable", detail: "503" } as const],

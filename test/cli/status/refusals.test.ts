@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { describe, test } from "node:test";
+import { describe, it } from "node:test";
 import { assessStatus } from "../../../cli/status/assessStatus.ts";
 import { readAgentReport } from "../../../cli/status/readAgentReport.ts";
 import { renderStatus } from "../../../cli/status/renderStatus.ts";
@@ -54,7 +54,7 @@ describe("a refused peer", () => {
     ],
     [{ reason: "remote-stale" }, "dead-connection", /the other agent drops it/],
   ] as const)
-    test(`is ${code}, with its cause and cure, for ${JSON.stringify(refusal)}`, () => {
+    it(`is ${code}, with its cause and cure, for ${JSON.stringify(refusal)}`, () => {
       const status = refusing(refusal);
       const [first, second] = status.findings;
       assert.deepEqual([status.verdict, first?.code, second?.code], ["wrong", code, "peers-unconnected"]);
@@ -64,7 +64,7 @@ describe("a refused peer", () => {
       assert.equal(renderStatus(status).split("\n").includes(line), code !== "dead-connection");
     });
 
-  test("is only unconnected if its reason is unknown, or of a later version", () => {
+  it("is only unconnected if its reason is unknown, or of a later version", () => {
     for (const reason of ["unknown", "new-reason", "constructor"])
       assert.deepEqual(
         refusing({ reason }).findings.map(({ code }) => code),
@@ -78,7 +78,7 @@ describe("the line PREFERRED_PEER_KEYS", () => {
     peers: peers.map((peer) => ({ ...peer, state: "connected" })),
   });
 
-  test("is in JSON and in wide output if all is well, with the keys that the others saw", () => {
+  it("is in JSON and in wide output if all is well, with the keys that the others saw", () => {
     const status = statusOf({ "alpha-0": sees(beta), "beta-0": sees({ ...alpha, nodeId: alphaKey }) });
     const validators = [
       { name: "validators/alpha", key: alphaKey },
@@ -89,7 +89,7 @@ describe("the line PREFERRED_PEER_KEYS", () => {
     assert.ok(renderStatus(status, { wide: true }).endsWith(`validators/alpha, validators/beta:\n${line}\n`));
   });
 
-  test("has no peer that is not listed, no text that is no key, and no key that agents disagree on", () => {
+  it("has no peer that is not listed, no text that is no key, and no key that agents disagree on", () => {
     const stranger = { ...beta, name: "stranger", nodeId: otherKey };
     for (const ofAlpha of [['"]\nNODE_SEED="'], [alphaKey, otherKey]]) {
       const status = statusOf({
@@ -101,7 +101,7 @@ describe("the line PREFERRED_PEER_KEYS", () => {
     }
   });
 
-  test("keeps two networks apart, even if the list has one name for both", () => {
+  it("keeps two networks apart, even if the list has one name for both", () => {
     const on = (network: string, nodeId: string) => ({
       network: "custom",
       nodeId,

@@ -1,17 +1,17 @@
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { it } from "node:test";
 import { paint } from "../../../cli/terminal/colors.ts";
 import { runCommandLine } from "../../../cli/runCommandLine.ts";
 import { VisibleTerminal } from "../../../cli/terminal/VisibleTerminal.ts";
 import { RecordedTerminal } from "../../../testkit/programs/RecordedTerminal.ts";
 
-test("a finding's severity has a mark and a color, and the text of others has none", () => {
+it("a finding's severity has a mark and a color, and the text of others has none", () => {
   assert.equal(paint("problem list-missing: a"), "\u001b[31m✗ problem\u001b[0m list-missing: a");
   assert.equal(paint("no problems found\n"), "\u001b[32m✓ no problems found\u001b[0m\n");
   assert.equal(paint("  a problem list-missing: b"), "  a problem list-missing: b");
 });
 
-test("colors are for terminals, and NO_COLOR and TERM=dumb end them", () => {
+it("colors are for terminals, and NO_COLOR and TERM=dumb end them", () => {
   const show = (interactive: boolean, environment: Readonly<Record<string, string>> = {}): string => {
     const terminal = new RecordedTerminal("", environment);
     terminal.interactive = interactive;
@@ -23,7 +23,7 @@ test("colors are for terminals, and NO_COLOR and TERM=dumb end them", () => {
     assert.equal(plain, "note list-missing: a");
 });
 
-test("help of a command is the same both ways", async () => {
+it("help of a command is the same both ways", async () => {
   const outputs = [
     ["help", "status"],
     ["status", "--help"],

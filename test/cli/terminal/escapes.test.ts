@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { describe, test } from "node:test";
+import { describe, it } from "node:test";
 import { renderExplanations } from "../../../cli/explain/renderExplanation.ts";
 import { renderGraph } from "../../../cli/report/renderGraph.ts";
 import { renderPage } from "../../../cli/report/renderPage.ts";
@@ -66,7 +66,7 @@ function attacked(): StatusObservation {
 }
 
 describe("control characters", () => {
-  test("are visible in a status, and forge no line of it", () => {
+  it("are visible in a status, and forge no line of it", () => {
     const text = renderStatus(assessStatus(attacked()));
     assert.doesNotMatch(text, unseen);
     assert.ok(text.includes("\\u001b]0;owned\\u0007"));
@@ -74,7 +74,7 @@ describe("control characters", () => {
     assert.ok(!text.split("\n").some((line) => line.startsWith("no problems")));
   });
 
-  test("are visible in the picture and the page", () => {
+  it("are visible in the picture and the page", () => {
     const fleet = fleetOf(attacked());
     const assets = { script: "", style: "", mapStyle: "" };
     for (const text of [renderGraph(assets, fleet.networks), renderPage(assets, fleet)]) {
@@ -84,7 +84,7 @@ describe("control characters", () => {
     }
   });
 
-  test("are visible in an explanation", () => {
+  it("are visible in an explanation", () => {
     const text = renderExplanations([
       {
         kind: "Pod",
@@ -99,7 +99,7 @@ describe("control characters", () => {
     assert.equal(text.split("\n").length, 6);
   });
 
-  test("are visible in what inject says and, on a terminal, in what it writes", async () => {
+  it("are visible in what inject says and, on a terminal, in what it writes", async () => {
     const labels = '{ stellar.org/node-type: Validator, peer-discovery.stellar.org/injection: "\\e[31m" }';
     const manifest = `# \u009b31m\napiVersion: v1\nkind: Pod\nmetadata: { name: "v\\e[2J", labels: ${labels} }\nspec: { containers: [{ name: core }] }\n`;
     const piped = new RecordedTerminal(manifest);
@@ -114,7 +114,7 @@ describe("control characters", () => {
     assert.equal(seen.output, manifest.replace("\u009b", "\\u009b"));
   });
 
-  test("are visible in errors", async () => {
+  it("are visible in errors", async () => {
     const terminal = new RecordedTerminal();
     await runCommandLine(["explain", "-f", `/none/${attack}`, "pod"], terminal);
     await runCommandLine(["inject", "-f", `/none/${attack}`], terminal);
@@ -125,7 +125,7 @@ describe("control characters", () => {
 });
 
 describe("an agent", () => {
-  test("does not lead by saying so", () => {
+  it("does not lead by saying so", () => {
     const { agents } = assessStatus(attacked());
     assert.deepEqual(
       agents.map((agent) => agent.answers && agent.leading),
@@ -141,7 +141,7 @@ describe("an agent", () => {
     assert.ok(networks.every(({ validators }) => validators.every(({ leads }) => !leads)));
   });
 
-  test("says no more than fits on a screen", () => {
+  it("says no more than fits on a screen", () => {
     const long = "x".repeat(1_000_000);
     const peers = Array.from({ length: 20_000 }, () => ({ name: long }));
     const report = readAgentReport({ version: long, apply: { lastError: long, peers } });

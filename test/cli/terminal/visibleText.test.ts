@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { describe, test } from "node:test";
+import { describe, it } from "node:test";
 import * as fc from "fast-check";
 import { visibleLine, visibleText } from "../../../cli/terminal/visibleText.ts";
 
@@ -7,7 +7,7 @@ const unseen = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Cs}]/u;
 const anyText = fc.string({ unit: "binary", maxLength: 40 });
 
 describe("text from elsewhere", () => {
-  test("shows what a terminal would act on", () => {
+  it("shows what a terminal would act on", () => {
     const attacks = new Map([
       ["\u001b]0;title\u0007", "\\u001b]0;title\\u0007"],
       ["\u001b[2Jgone", "\\u001b[2Jgone"],
@@ -24,7 +24,7 @@ describe("text from elsewhere", () => {
     for (const [text, shown] of attacks) assert.equal(visibleLine(text), shown);
   });
 
-  test("is a part of one line, whatever it is, and stays so", () => {
+  it("is a part of one line, whatever it is, and stays so", () => {
     fc.assert(
       fc.property(anyText, (text) => {
         const shown = visibleLine(text);
@@ -35,7 +35,7 @@ describe("text from elsewhere", () => {
     );
   });
 
-  test("is the same text for a JSON parser", () => {
+  it("is the same text for a JSON parser", () => {
     fc.assert(
       fc.property(fc.dictionary(anyText, anyText), (data) => {
         assert.deepEqual(JSON.parse(visibleText(JSON.stringify(data, null, 2))), { ...data });

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { it } from "node:test";
 import { planInjection } from "../../../lib/inject/planInjection.ts";
 import type { Pod } from "../../../lib/inject/Pod.ts";
 import { cautionCases } from "./cautionCases.ts";
@@ -7,13 +7,13 @@ import { injectionContext } from "../../../testkit/fixtures/injectionContext.ts"
 import { patchPod } from "./patchPod.ts";
 
 for (const { title, pod, warning } of cautionCases)
-  test(title, () => {
+  it(title, () => {
     const { action, warnings } = planInjection(pod, injectionContext());
     assert.equal(action, "inject");
     assert.match(warnings.join("\n"), warning ?? /^$/);
   });
 
-test("a proxy that is added after the agent gets the warning when the webhook is called again", () => {
+it("a proxy that is added after the agent gets the warning when the webhook is called again", () => {
   const pod = {
     metadata: { labels: { "stellar.org/node-type": "Validator" } },
     spec: { containers: [{ name: "core" }] },

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { it } from "node:test";
 import { names } from "../../../lib/contract/names.ts";
 import { parseInjectionSettings } from "../../../lib/inject/injectionSettings.ts";
 
-test("an image is all that must be given", () => {
+it("an image is all that must be given", () => {
   const { settings, problems } = parseInjectionSettings({ AGENT_IMAGE: "agent:1" }, "1.0.0");
   assert.deepEqual(problems, []);
   assert.equal(settings.peersNamespace, names.namespace);
@@ -15,7 +15,7 @@ test("an image is all that must be given", () => {
   );
 });
 
-test("every mistake is reported, with the variable's name", () => {
+it("every mistake is reported, with the variable's name", () => {
   const { problems } = parseInjectionSettings(
     {
       AGENT_IMAGE: "not an image",
@@ -55,13 +55,13 @@ test("every mistake is reported, with the variable's name", () => {
   );
 });
 
-test("a missing image is reported once", () => {
+it("a missing image is reported once", () => {
   assert.deepEqual(parseInjectionSettings({}, "1").problems, [
     "AGENT_IMAGE is not set, and must be an image reference such as registry.example/stellar-peer-agent:1.0.0",
   ]);
 });
 
-test("what agents would refuse is refused here, before it reaches any pod", () => {
+it("what agents would refuse is refused here, before it reaches any pod", () => {
   const problemsOf = (environment: Readonly<Record<string, string>>): readonly string[] =>
     parseInjectionSettings({ AGENT_IMAGE: "agent:1", ...environment }, "1").problems;
   for (const poll of ["999ms", "0s", "10m1ms", "1h"])

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { after, before, describe, test } from "node:test";
+import { after, before, describe, it } from "node:test";
 import * as fc from "fast-check";
 import { useControlPlane } from "../../../testkit/api/control-plane/useControlPlane.ts";
 import { arbitraryDemands, arbitraryLimits } from "./arbitraryLimits.ts";
@@ -87,7 +87,7 @@ describe("a validator starts wherever it would start without an agent", { skip: 
   ];
 
   for (const { what, rest, agent } of cases)
-    test(`${what}: ${agent ? "with an agent" : "without one"}`, async () => {
+    it(`${what}: ${agent ? "with an agent" : "without one"}`, async () => {
       const [pod, ...objects] = rest;
       const namespace = await namespaces.create(objects);
       const bare = await namespaces.bare(namespace, pod);
@@ -105,7 +105,7 @@ describe("a validator starts wherever it would start without an agent", { skip: 
         );
     });
 
-  test(`whatever LimitRanges, quotas and resources are drawn (${runs} pods)`, async () => {
+  it(`whatever LimitRanges, quotas and resources are drawn (${runs} pods)`, async () => {
     const drawn = fc.sample(arbitraryLimits, Math.ceil(runs / 12));
     const made: string[] = [];
     for (const objects of drawn) made.push(await namespaces.create(objects));

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { after, before, describe, test } from "node:test";
+import { after, before, describe, it } from "node:test";
 import { planInjection } from "../../../lib/inject/planInjection.ts";
 import { qosClass } from "./qosClass.ts";
 import type { Pod } from "../../../lib/inject/Pod.ts";
@@ -101,7 +101,7 @@ describe("injected pods on the real API server", { skip: control.skip }, () => {
   for (const golden of goldenCases()) {
     const decision = planInjection(golden.pod, golden.context);
 
-    test(`${golden.name} is accepted as patched, under Pod Security restricted if it was before`, async () => {
+    it(`${golden.name} is accepted as patched, under Pod Security restricted if it was before`, async () => {
       const wasRestricted = (await create(restricted, golden.pod)).status === 201;
       const answer = await create(wasRestricted ? restricted : open, patchPod(golden.pod, decision));
       assert.equal(answer.status, 201, answer.text);
@@ -110,7 +110,7 @@ describe("injected pods on the real API server", { skip: control.skip }, () => {
       assert.equal(qosClass(answer.pod), answer.pod.status?.qosClass);
     });
 
-    test(`${golden.name} comes out of the webhook as it does out of the plan`, async () => {
+    it(`${golden.name} comes out of the webhook as it does out of the plan`, async () => {
       context = golden.context;
       const called = await create(labelled, golden.pod);
       if (decision.action === "reject") {
@@ -125,7 +125,7 @@ describe("injected pods on the real API server", { skip: control.skip }, () => {
     });
   }
 
-  test("a LimitRange and a ResourceQuota on limits are met by a pod that met them before", async () => {
+  it("a LimitRange and a ResourceQuota on limits are met by a pod that met them before", async () => {
     const namespace = await control.namespace("quota", { ...enforced, [control.prefix]: "labelled" });
     await createQuota(namespace, {
       "requests.cpu": "8",
@@ -151,7 +151,7 @@ describe("injected pods on the real API server", { skip: control.skip }, () => {
     }
   });
 
-  test("a pod without a name or a node is injected for good, and its token is for the agent alone", async () => {
+  it("a pod without a name or a node is injected for good, and its token is for the agent alone", async () => {
     context = injectionContext();
     const answer = await create(labelled, podOf({}), false);
     assert.equal(answer.status, 201, answer.text);

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { describe, test } from "node:test";
+import { describe, it } from "node:test";
 import { stringify } from "yaml";
 import type { InjectionDecision } from "../../../lib/inject/InjectionDecision.ts";
 import { planInjection } from "../../../lib/inject/planInjection.ts";
@@ -26,19 +26,19 @@ function expectFile(path: string, actual: string): void {
 }
 
 describe("golden pods", () => {
-  test("there are at least sixty", () => {
+  it("there are at least sixty", () => {
     assert.ok(goldenCases().length >= 60);
   });
 
   for (const { name, directory, pod, context } of goldenCases()) {
-    test(`${name} comes out as recorded`, () => {
+    it(`${name} comes out as recorded`, () => {
       const decision = planInjection(pod, context);
       const patched = patchPod(pod, decision);
       expectFile(join(directory, "decision.yaml"), dump(withoutPatch(decision)));
       expectFile(join(directory, "patched.yaml"), dump(patched));
     });
 
-    test(`${name} is not changed a second time, and keeps its QoS class`, () => {
+    it(`${name} is not changed a second time, and keeps its QoS class`, () => {
       const patched = patchPod(pod, planInjection(pod, context));
       const again = planInjection(patched, context);
       assert.notEqual(again.action, "inject");

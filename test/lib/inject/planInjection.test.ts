@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { describe, test } from "node:test";
+import { describe, it } from "node:test";
 import * as fc from "fast-check";
 import { labels, names } from "../../../lib/contract/names.ts";
 import { parseQuantity } from "../../../lib/inject/resources/Amounts.ts";
@@ -73,24 +73,24 @@ function agentIn(
 }
 
 describe("planInjection", () => {
-  test("leaves the seccomp profile to OpenShift, whose constraints may refuse one", () => {
+  it("leaves the seccomp profile to OpenShift, whose constraints may refuse one", () => {
     const profileOf = ({ securityContext }: Named): unknown =>
       (securityContext as { readonly seccompProfile?: unknown }).seccompProfile;
     assert.deepEqual(profileOf(agentIn({})), { type: "RuntimeDefault" });
     assert.equal(profileOf(agentIn({ annotations: { "openshift.io/scc": "anyuid" } })), undefined);
   });
 
-  test("gives the agent no liveness probe beside a mesh's proxy, which would refuse the kubelet", () => {
+  it("gives the agent no liveness probe beside a mesh's proxy, which would refuse the kubelet", () => {
     assert.ok(agentIn({})["livenessProbe"]);
     for (const name of ["istio-proxy", "consul-dataplane"])
       assert.equal(agentIn({}, { containers: [{ name }] })["livenessProbe"], undefined, name);
   });
 
-  test("gives the agent no liveness probe on the node's network, where another program may answer", () => {
+  it("gives the agent no liveness probe on the node's network, where another program may answer", () => {
     assert.equal(agentIn({}, { hostNetwork: true })["livenessProbe"], undefined);
   });
 
-  test("only adds, and leaves all that the pod had as it was", () => {
+  it("only adds, and leaves all that the pod had as it was", () => {
     fc.assert(
       fc.property(arbitraryPods, contexts, (pod, context) => {
         const before = structuredClone(pod);
@@ -104,7 +104,7 @@ describe("planInjection", () => {
     );
   });
 
-  test("changes nothing when it is called again, whatever other webhooks did in between", () => {
+  it("changes nothing when it is called again, whatever other webhooks did in between", () => {
     fc.assert(
       fc.property(arbitraryPods, contexts, fc.array(fc.constantFrom(...changes)), (pod, context, later) => {
         const decision = planInjection(pod, context);
@@ -118,7 +118,7 @@ describe("planInjection", () => {
     );
   });
 
-  test("never changes the QoS class, and never limits below a request", () => {
+  it("never changes the QoS class, and never limits below a request", () => {
     fc.assert(
       fc.property(arbitraryPods, contexts, (pod, context) => {
         const decision = planInjection(pod, context);
@@ -136,7 +136,7 @@ describe("planInjection", () => {
     );
   });
 
-  test("takes anything for a pod without throwing", () => {
+  it("takes anything for a pod without throwing", () => {
     fc.assert(
       fc.property(fc.anything(), (value) => {
         const decision = planInjection(value, injectionContext());
@@ -146,7 +146,7 @@ describe("planInjection", () => {
     );
   });
 
-  test("gives a reason and a sentence whenever it does not inject", () => {
+  it("gives a reason and a sentence whenever it does not inject", () => {
     fc.assert(
       fc.property(arbitraryPods, contexts, (pod, context) => {
         const decision = planInjection(pod, context);
@@ -157,13 +157,13 @@ describe("planInjection", () => {
     );
   });
 
-  test("works on a workload's pod template that has no metadata", () => {
+  it("works on a workload's pod template that has no metadata", () => {
     const template = { spec: { containers: [{ name: "core" }] } };
     const decision = planInjection(template, injectionContext());
     assert.equal(decision.action === "skip" && decision.reason, "not-a-validator");
   });
 
-  test("mounts the token in the agent alone", () => {
+  it("mounts the token in the agent alone", () => {
     const pod = {
       metadata: { labels: { "stellar.org/node-type": "Validator" } },
       spec: { automountServiceAccountToken: false, containers: [{ name: "core" }, { name: "other" }] },

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { it } from "node:test";
 import type { PodResources } from "../../../lib/inject/Pod.ts";
 import { qosClass } from "./qosClass.ts";
 
@@ -17,23 +17,23 @@ function classOf(
   return qosClass({ spec: { containers: named(containers), initContainers: named(init) } });
 }
 
-test("limits that equal requests, in other units too, make a pod Guaranteed", () => {
+it("limits that equal requests, in other units too, make a pod Guaranteed", () => {
   assert.equal(classOf([full]), "Guaranteed");
   assert.equal(classOf([{ limits: { cpu: 1, memory: "1Gi" } }]), "Guaranteed");
 });
 
-test("one container without them makes it Burstable, an init container too", () => {
+it("one container without them makes it Burstable, an init container too", () => {
   assert.equal(classOf([full, undefined]), "Burstable");
   assert.equal(classOf([full], [{}]), "Burstable");
   assert.equal(classOf([{ limits: { cpu: "1" } }]), "Burstable");
 });
 
-test("no CPU and no memory anywhere makes it BestEffort, whatever other resources there are", () => {
+it("no CPU and no memory anywhere makes it BestEffort, whatever other resources there are", () => {
   assert.equal(classOf([undefined]), "BestEffort");
   assert.equal(classOf([{ requests: { "ephemeral-storage": "1Gi" } }]), "BestEffort");
   assert.equal(classOf([{ requests: { cpu: "0" } }]), "BestEffort");
 });
 
-test("resources of the pod itself decide alone", () => {
+it("resources of the pod itself decide alone", () => {
   assert.equal(qosClass({ spec: { containers: [{ name: "c" }], resources: full } }), "Guaranteed");
 });

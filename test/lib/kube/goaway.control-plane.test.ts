@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { it } from "node:test";
 import { HttpKubeApi } from "../../../lib/kube/http/HttpKubeApi.ts";
 import { systemClock } from "../../../lib/runtime/Clock.ts";
 import { useControlPlane } from "../../../testkit/api/control-plane/useControlPlane.ts";
 
 const control = await useControlPlane(import.meta.url, { serverFlags: ["--goaway-chance=0.02"] });
 
-test(
+it(
   "no read or write fails on a server that sheds its connections with GOAWAY",
   { skip: control.skip },
   async (t) => {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
-import { test } from "node:test";
+import { it } from "node:test";
 import { controlPlaneEnvironment } from "../../../testkit/api/control-plane/useControlPlane.ts";
 import { findBinaries } from "../../../testkit/api/control-plane/binaries.ts";
 import type { RunningControlPlane } from "../../../testkit/api/control-plane/startControlPlane.ts";
@@ -21,7 +21,7 @@ const found = await binariesOfRun();
 const skip = "missing" in found ? found.missing : false;
 if (skip && process.env["CI"] === "true") throw new Error(`CI=true demands a control plane: ${skip}`);
 
-test("each kind of fault, once, loses nothing on a real cluster", { skip }, async (context) => {
+it("each kind of fault, once, loses nothing on a real cluster", { skip }, async (context) => {
   const binaries = "binaries" in found ? found.binaries : "";
   const output: string[] = [];
   const { recovery, violations, writes } = await runChaos({

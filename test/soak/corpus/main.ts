@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { mkdtemp, readdir, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { after, before, describe, test } from "node:test";
+import { after, before, describe, it } from "node:test";
 import { useControlPlane } from "../../../testkit/api/control-plane/useControlPlane.ts";
 import { injectionContext } from "../../../testkit/fixtures/injectionContext.ts";
 import { checkFile, CorpusCounts } from "./checkFile.ts";
@@ -41,7 +41,7 @@ describe("manifests of other people", { timeout: 7_200_000 }, async () => {
   });
 
   for (const source of await readdir(folder))
-    test(`of ${source}`, async () => {
+    it(`of ${source}`, async () => {
       const counts = new CorpusCounts();
       const into = join(scratch, source);
       const failed = await renderCharts(control, join(folder, source), into);

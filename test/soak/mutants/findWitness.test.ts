@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { it } from "node:test";
 import { findWitness } from "./findWitness.ts";
 
 /** Seed 3 fails in any case, and seed 7 only with the mutant. */
@@ -11,11 +11,11 @@ const runs = {
   passes: async (seed: number) => seed !== 3,
 };
 
-test("a seed that fails without the mutant too is passed over", async () => {
+it("a seed that fails without the mutant too is passed over", async () => {
   assert.equal((await findWitness(runs, 1, 7))?.seed, 7);
 });
 
-test("a mutant survives if only such seeds fail", async () => {
+it("a mutant survives if only such seeds fail", async () => {
   assert.equal(await findWitness(runs, 1, 6), undefined);
   assert.equal(await findWitness(runs, 3, 1), undefined);
 });

@@ -33,7 +33,11 @@ function joinedLater({ cluster }: Simulation, { agent, core }: ValidatorPod, oth
 }
 
 /** Other namespaces get one slot by a drop, and a Core without its quorum keeps its slots for members. */
-function mustWait({ cluster, dropRules }: Simulation, { agent, core }: ValidatorPod, other: CoreModel): boolean {
+function mustWait(
+  { cluster, dropRules }: Simulation,
+  { agent, core }: ValidatorPod,
+  other: CoreModel,
+): boolean {
   if (!cluster.network.hearsQuorum(core) && !isInQuorumSet(core, other)) return true;
   if (!dropRules.isForeign(core, other)) return false;
   return (
@@ -79,7 +83,10 @@ function mayMakeRoom(world: Simulation, pod: ValidatorPod, other: CoreModel): bo
  * True if the pod's agent may have to leave its other slots to Core: it has two outbound validators, and the quorum set
  * that it read has a member that the list does not show, or too few members for its threshold.
  */
-export function leavesRoom({ cluster, dropRules, peering }: Simulation, { agent, core }: ValidatorPod): boolean {
+export function leavesRoom(
+  { cluster, dropRules, peering }: Simulation,
+  { agent, core }: ValidatorPod,
+): boolean {
   const isListed = (each: CoreModel): boolean => dropRules.isValidator(each) || peering.isStatic(each);
   const running = [...cluster.running().map(({ pod }) => pod.core), ...peering.publicPeers.cores];
   const listed = new Set(

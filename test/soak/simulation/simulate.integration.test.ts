@@ -1,20 +1,20 @@
 import assert from "node:assert/strict";
 import { availableParallelism } from "node:os";
-import { test } from "node:test";
+import { it } from "node:test";
 import { type Progress, runWorkers } from "./runWorkers.ts";
 import { simulate } from "./simulate.ts";
 
 /** As many worlds as run in a minute or two. `npm run simulate` runs more. */
 const seeds = 250;
 
-test("the same seed gives the same trace, byte for byte", async () => {
+it("the same seed gives the same trace, byte for byte", async () => {
   const [first, second] = [await simulate(7), await simulate(7)];
   assert.equal(first.trace.length > 100, true);
   assert.equal(first.trace.join("\n"), second.trace.join("\n"));
   assert.notEqual(first.digest, (await simulate(8)).digest);
 });
 
-test(`all that must hold does, in ${seeds} worlds`, async (context) => {
+it(`all that must hold does, in ${seeds} worlds`, async (context) => {
   const reported: Progress[] = [];
   await runWorkers({ first: 1, seeds, workers: availableParallelism() }, (progress) => {
     reported.push(progress);

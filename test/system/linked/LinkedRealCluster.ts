@@ -4,7 +4,10 @@ import { names } from "../../../lib/contract/names.ts";
 import { secretToken } from "../attacks/secretToken.ts";
 import { PatientApi } from "../../../testkit/api/PatientApi.ts";
 import type { RunningControlPlane } from "../../../testkit/api/control-plane/startControlPlane.ts";
-import { LinkedLocalCluster, type LinkedLocalClusterOptions } from "../../../testkit/cluster/LinkedLocalCluster.ts";
+import {
+  LinkedLocalCluster,
+  type LinkedLocalClusterOptions,
+} from "../../../testkit/cluster/LinkedLocalCluster.ts";
 import { RealPlane } from "../../../testkit/cluster/planes.ts";
 import { TcpProxy } from "../../../testkit/network/TcpProxy.ts";
 import { eventually, patience } from "../../../testkit/time/eventually.ts";

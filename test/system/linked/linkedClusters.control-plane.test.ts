@@ -69,7 +69,11 @@ describe("three clusters with a validator each", { skip }, () => {
       const linkedClusters = clusters.filter((other) => other !== name);
       return LinkedRealCluster.start({ name, running, directory, linkedClusters, cores });
     });
-    [east, north, west] = (await Promise.all(sites)) as [LinkedRealCluster, LinkedRealCluster, LinkedRealCluster];
+    [east, north, west] = (await Promise.all(sites)) as [
+      LinkedRealCluster,
+      LinkedRealCluster,
+      LinkedRealCluster,
+    ];
     for (const site of [east, north, west]) {
       await site.addValidator(site.name, address);
       for (const other of [east, north, west]) if (other !== site) await site.follow(other);

@@ -41,7 +41,11 @@ async function link({ control, plane }: UpgradingCluster, { dist }: Build): Prom
   await applyLink(plane.api, printed);
 }
 
-async function upgradeScenario(scene: UpgradingCluster, release: Release, certManager: boolean): Promise<void> {
+async function upgradeScenario(
+  scene: UpgradingCluster,
+  release: Release,
+  certManager: boolean,
+): Promise<void> {
   const { fleet, installation } = scene;
   const [old, next] = [await releasedBuild(release.commit), await target()];
   const hasLink = release.links && (certManager || !release.certManager);

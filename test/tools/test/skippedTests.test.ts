@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { run, test } from "node:test";
+import { it, run } from "node:test";
 import { skippedTests } from "../../../tools/test/skippedTests.ts";
 
 const suites = `import { describe, it } from "node:test";
@@ -10,7 +10,7 @@ describe("as a whole", { skip: "no server" }, () => it("a"));
 describe("in part", () => it("a", { skip: true }));
 `;
 
-test("skipped tests are named, and so are skipped suites, which Node does not count", async () => {
+it("skipped tests are named, and so are skipped suites, which Node does not count", async () => {
   const directory = await mkdtemp(join(tmpdir(), "skipped-"));
   try {
     await writeFile(join(directory, "a.mjs"), suites);

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { Agent } from "node:https";
-import { describe, test } from "node:test";
+import { describe, it } from "node:test";
 import { connect } from "node:tls";
 import * as fc from "fast-check";
 import type { AdmissionResponse } from "../../../webhook/admission/admissionReview.ts";
@@ -24,7 +24,7 @@ function responseIn(body: string): AdmissionResponse {
 }
 
 describe("AdmissionServer", () => {
-  test("answers a validator with a patch and the request's uid", async () => {
+  it("answers a validator with a patch and the request's uid", async () => {
     await using admission = await TestAdmission.open();
     const answer = await admission.post(review());
     const response = responseIn(answer.body);
@@ -37,7 +37,7 @@ describe("AdmissionServer", () => {
     assert.equal(line?.fields["target"], "validators/validator-0");
   });
 
-  test("judges by the namespace of the request", async () => {
+  it("judges by the namespace of the request", async () => {
     const seen: string[] = [];
     await using admission = await TestAdmission.open((namespace) => {
       seen.push(namespace);
@@ -47,7 +47,7 @@ describe("AdmissionServer", () => {
     assert.deepEqual([seen, response.allowed, response.patch], [["elsewhere"], true, undefined]);
   });
 
-  test("a pod with a wrong annotation is admitted with a warning, or denied where that is asked for", async () => {
+  it("a pod with a wrong annotation is admitted with a warning, or denied where that is asked for", async () => {
     const object = {
       metadata: {
         labels: { "stellar.org/node-type": "Validator" },
@@ -66,7 +66,7 @@ describe("AdmissionServer", () => {
     assert.match(denied.status?.message ?? "", /sighup/);
   });
 
-  test("a dry run is answered alike", async () => {
+  it("a dry run is answered alike", async () => {
     await using admission = await TestAdmission.open();
     const wet = responseIn((await admission.post(review())).body);
     const dry = responseIn((await admission.post(review({ dryRun: true }))).body);
@@ -74,7 +74,7 @@ describe("AdmissionServer", () => {
     assert.deepEqual(admission.counted, ["inject", "inject (dry run)"]);
   });
 
-  test("other objects, operations and subresources are let through as they are", async () => {
+  it("other objects, operations and subresources are let through as they are", async () => {
     await using admission = await TestAdmission.open();
     for (const other of [
       { operation: "UPDATE" },
@@ -87,7 +87,7 @@ describe("AdmissionServer", () => {
     }
   });
 
-  test("a request that is not a review gets a clear 4xx, and the server keeps running", async () => {
+  it("a request that is not a review gets a clear 4xx, and the server keeps running", async () => {
     await using admission = await TestAdmission.open();
     const wanted: [string | Buffer, string, number, string][] = [
       ["", "application/json", 400, "empty-body"],
@@ -128,7 +128,7 @@ describe("AdmissionServer", () => {
     );
   });
 
-  test("10 MiB get a 413 and leave the connection usable", async () => {
+  it("10 MiB get a 413 and leave the connection usable", async () => {
     await using admission = await TestAdmission.open();
     const agent = new Agent({ keepAlive: true, maxSockets: 1 });
     const answer = await admission.post(Buffer.alloc(10 * 1024 * 1024, " "), { agent });
@@ -140,7 +140,7 @@ describe("AdmissionServer", () => {
     agent.destroy();
   });
 
-  test("a body of more than twice the limit is not read to its end", async () => {
+  it("a body of more than twice the limit is not read to its end", async () => {
     await using admission = await TestAdmission.open(undefined, { body: 100_000 });
     const upload = await Upload.begin(admission.port, 2, 1_000_000);
     await upload.send(300_000);
@@ -150,7 +150,7 @@ describe("AdmissionServer", () => {
     assert.equal((await admission.post(review())).status, 200);
   });
 
-  test("a client that disconnects in the middle of a body frees its memory", async () => {
+  it("a client that disconnects in the middle of a body frees its memory", async () => {
     await using admission = await TestAdmission.open(undefined, { inFlight: 2_000_000 });
     const upload = await Upload.begin(admission.port, 1);
     await upload.send(1_400_000);
@@ -161,7 +161,7 @@ describe("AdmissionServer", () => {
     await eventually("the same review fits", patience, async () => (await post()) === 200);
   });
 
-  test("a client that disconnects in the middle of a body is no failure of the webhook", async () => {
+  it("a client that disconnects in the middle of a body is no failure of the webhook", async () => {
     await using admission = await TestAdmission.open();
     const upload = await Upload.begin(admission.port, 1);
     await upload.send(1_000);
@@ -175,18 +175,18 @@ describe("AdmissionServer", () => {
     );
   });
 
-  test("a method that Fastify checks itself is refused like any other", async () => {
+  it("a method that Fastify checks itself is refused like any other", async () => {
     await using admission = await TestAdmission.open();
     assert.match(await Upload.bare(admission.port, "QUERY /mutate"), /^HTTP\/1.1 405 /);
   });
 
-  test("a review of 9 MiB is read", async () => {
+  it("a review of 9 MiB is read", async () => {
     await using admission = await TestAdmission.open();
     const padded = `${review()}${" ".repeat(9 * 1024 * 1024)}`;
     assert.equal((await admission.post(padded)).status, 200);
   });
 
-  test("a short body of very many values gets a 413 before it is parsed", async () => {
+  it("a short body of very many values gets a 413 before it is parsed", async () => {
     await using admission = await TestAdmission.open();
     const object = JSON.parse(`[${"{},".repeat(140_000)}0]`) as unknown;
     const answer = await admission.post(review({ object }));
@@ -198,7 +198,7 @@ describe("AdmissionServer", () => {
     assert.equal((await admission.post(review({ object: text }))).status, 200, "in a string they are none");
   });
 
-  test("bodies beyond what is held at a time get a 503 that says when to ask again", async () => {
+  it("bodies beyond what is held at a time get a 503 that says when to ask again", async () => {
     await using admission = await TestAdmission.open(undefined, { inFlight: 3_000_000 });
     const uploads = [await Upload.begin(admission.port, 2), await Upload.begin(admission.port, 2)];
     await Promise.all(uploads.map((upload) => upload.send(1_400_000)));
@@ -211,7 +211,7 @@ describe("AdmissionServer", () => {
     assert.equal((await admission.post(review())).status, 200);
   });
 
-  test("a client loses its unfinished bodies, and other addresses keep theirs", async () => {
+  it("a client loses its unfinished bodies, and other addresses keep theirs", async () => {
     await using admission = await TestAdmission.open(undefined, { inFlight: 3_000_000 });
     const hoards = [await Upload.begin(admission.port, 2), await Upload.begin(admission.port, 2)];
     for (const hoard of hoards) await hoard.send(1_400_000);
@@ -221,14 +221,14 @@ describe("AdmissionServer", () => {
     assert.equal(answers.filter((answer) => answer.startsWith("HTTP/1.1 503 ")).length, 1);
   });
 
-  test("a body sent in single bytes uses more of the budget than its length", async () => {
+  it("a body sent in single bytes uses more of the budget than its length", async () => {
     await using admission = await TestAdmission.open(undefined, { inFlight: 100_000 });
     const body = `${review().slice(0, -1)}${" ".repeat(500)}}`;
     const answer = await Upload.chunked(admission.port, body);
     assert.match(answer, /^HTTP\/1.1 503 /);
   });
 
-  test("over the connection limit, the address with the most connections loses its oldest", async () => {
+  it("over the connection limit, the address with the most connections loses its oldest", async () => {
     await using admission = await TestAdmission.open(undefined, { connections: 20 });
     const silent = await Promise.all(Array.from({ length: 60 }, () => Upload.connect(admission.port, 2)));
     const ended = silent.map((socket) => once(socket, "close"));
@@ -238,7 +238,7 @@ describe("AdmissionServer", () => {
     for (const socket of silent) socket.destroy();
   });
 
-  test("texts of a forged review do not fill the log, Events or the answer", async () => {
+  it("texts of a forged review do not fill the log, Events or the answer", async () => {
     await using admission = await TestAdmission.open();
     const long = "x".repeat(1_000_000);
     const annotations = Object.fromEntries(
@@ -257,13 +257,13 @@ describe("AdmissionServer", () => {
     assert.equal((await admission.post(review({ uid: long }))).status, 400);
   });
 
-  test("there is nothing but POST /mutate", async () => {
+  it("there is nothing but POST /mutate", async () => {
     await using admission = await TestAdmission.open();
     assert.equal((await admission.post("", { method: "GET", contentType: "" })).status, 405);
     assert.equal((await admission.post(review(), { path: "/other" })).status, 404);
   });
 
-  test("a new certificate serves new connections, and open ones continue", async () => {
+  it("a new certificate serves new connections, and open ones continue", async () => {
     await using admission = await TestAdmission.open();
     const agent = new Agent({ keepAlive: true, maxSockets: 1 });
     assert.equal((await admission.post(review(), { agent })).servedBy, "first");
@@ -273,7 +273,7 @@ describe("AdmissionServer", () => {
     agent.destroy();
   });
 
-  test("while draining, calls are answered and their connections ended", async () => {
+  it("while draining, calls are answered and their connections ended", async () => {
     await using admission = await TestAdmission.open();
     const agent = new Agent({ keepAlive: true });
     assert.equal((await admission.post(review(), { agent })).headers["connection"], "keep-alive");
@@ -283,7 +283,7 @@ describe("AdmissionServer", () => {
     agent.destroy();
   });
 
-  test("a call that is under way when the server closes is still answered", async () => {
+  it("a call that is under way when the server closes is still answered", async () => {
     const admission = await TestAdmission.open();
     const calls = Array.from({ length: 20 }, () =>
       admission.post(`${review()}${" ".repeat(3 * 1024 * 1024)}`),
@@ -299,7 +299,7 @@ describe("AdmissionServer", () => {
     }
   });
 
-  test("an incomplete request does not keep the server from closing", async () => {
+  it("an incomplete request does not keep the server from closing", async () => {
     const admission = await TestAdmission.open();
     const socket = connect({ port: admission.port, host: "127.0.0.1", rejectUnauthorized: false });
     socket.on("error", () => undefined);
@@ -311,7 +311,7 @@ describe("AdmissionServer", () => {
     assert.equal(deadline.aborted, false);
   });
 
-  test("a fault while judging admits the pod and says so", async () => {
+  it("a fault while judging admits the pod and says so", async () => {
     await using admission = await TestAdmission.open(() => {
       throw new Error("no context");
     });
@@ -320,7 +320,7 @@ describe("AdmissionServer", () => {
     assert.ok(admission.lines.some(({ level }) => level === "error"));
   });
 
-  test("every answer to a review bears its uid, whatever the object", async () => {
+  it("every answer to a review bears its uid, whatever the object", async () => {
     await using admission = await TestAdmission.open();
     const agent = new Agent({ keepAlive: true, maxSockets: 1 });
     const objects = fc.oneof(arbitraryPods, fc.jsonValue());

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { it } from "node:test";
 import type { Log } from "../../../lib/runtime/Log.ts";
 import { systemClock } from "../../../lib/runtime/Clock.ts";
 import { ProbeServer } from "../../../lib/runtime/serving/ProbeServer.ts";
@@ -7,7 +7,7 @@ import { WebhookMetrics } from "../../../webhook/admission/WebhookMetrics.ts";
 
 const silent: Log = { debug: () => {}, info: () => {}, warn: () => {}, error: () => {} };
 
-test("probes say what is missing, and metrics are Prometheus's text", async () => {
+it("probes say what is missing, and metrics are Prometheus's text", async () => {
   const metrics = new WebhookMetrics("1.2.3");
   metrics.decided({ action: "inject", mode: "container", patch: [], warnings: [] }, false, 0.0002);
   metrics.refused("not-json");
@@ -40,7 +40,7 @@ test("probes say what is missing, and metrics are Prometheus's text", async () =
   }
 });
 
-test("a body that can't be parsed is no failure of the webhook", async (context) => {
+it("a body that can't be parsed is no failure of the webhook", async (context) => {
   const server = new ProbeServer({
     host: "127.0.0.1",
     port: 0,

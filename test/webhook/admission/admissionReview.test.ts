@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { it } from "node:test";
 import * as fc from "fast-check";
 import { readAdmissionReview } from "../../../webhook/admission/admissionReview.ts";
 import { admissionReview } from "./admissionReview.ts";
 
-test("a request is read whole", () => {
+it("a request is read whole", () => {
   const result = readAdmissionReview(Buffer.from(JSON.stringify(admissionReview({ dryRun: true }))));
   assert.ok(result.ok);
   const { uid, kind, operation, namespace, dryRun, subResource } = result.request;
@@ -15,7 +15,7 @@ test("a request is read whole", () => {
   );
 });
 
-test("no bytes make it throw, and what it accepts has a uid", () => {
+it("no bytes make it throw, and what it accepts has a uid", () => {
   const bytes = JSON.stringify(admissionReview());
   const mutated = fc
     .tuple(fc.nat(bytes.length), fc.nat(40), fc.string({ maxLength: 10 }))

@@ -26,7 +26,10 @@ export class MeasuredAgent {
   /** Resolves once the agent has connected its Core. */
   static async start(server: BenchServer, validators: number): Promise<MeasuredAgent> {
     const directory = await mkdtemp(join(server.directory, "peers-"));
-    const [scene, proxy] = [await GrowingList.open(directory, validators, 0), await TcpProxy.open(server.url)];
+    const [scene, proxy] = [
+      await GrowingList.open(directory, validators, 0),
+      await TcpProxy.open(server.url),
+    ];
     const kubeconfig = `${directory}.kubeconfig`;
     await writeFile(kubeconfig, kubeconfigText({ url: proxy.url, ca: server.ca, token: server.token }));
     const place = {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { describe, test } from "node:test";
+import { describe, it } from "node:test";
 import { readLimitRange } from "../../../../lib/inject/resources/LimitRange.ts";
 import type { Pod } from "../../../../lib/inject/Pod.ts";
 import { planResources } from "../../../../lib/inject/resources/planResources.ts";
@@ -28,14 +28,14 @@ function resourcesOf(...args: Parameters<typeof plan>) {
 }
 
 describe("the agent's resources", () => {
-  test("are those of the settings where nothing stands in the way", () => {
+  it("are those of the settings where nothing stands in the way", () => {
     assert.deepEqual(resourcesOf([]), {
       requests: { cpu: "10m", memory: "64Mi" },
       limits: { cpu: "100m", memory: "128Mi" },
     });
   });
 
-  test("are raised to a minimum", () => {
+  it("are raised to a minimum", () => {
     const min = { cpu: "150m", memory: "90Mi" };
     assert.deepEqual(resourcesOf([{ type: "Container", min }]), {
       requests: { cpu: "150m", memory: "90Mi" },
@@ -43,7 +43,7 @@ describe("the agent's resources", () => {
     });
   });
 
-  test("keep a ratio of limit to request, the request being raised", () => {
+  it("keep a ratio of limit to request, the request being raised", () => {
     const maxLimitRequestRatio = { cpu: "4", memory: "2" };
     assert.deepEqual(resourcesOf([{ type: "Container", maxLimitRequestRatio }]), {
       requests: { cpu: "25m", memory: "64Mi" },
@@ -51,7 +51,7 @@ describe("the agent's resources", () => {
     });
   });
 
-  test("are lowered to what a LimitRange of pods or a quota leaves, not below what it requests", () => {
+  it("are lowered to what a LimitRange of pods or a quota leaves, not below what it requests", () => {
     const memory = "2148Mi";
     const expected = { requests: { cpu: "10m", memory: "64Mi" }, limits: { cpu: "100m", memory: "100Mi" } };
     assert.deepEqual(resourcesOf([{ type: "Pod", max: { memory } }]), expected);
@@ -65,13 +65,13 @@ describe("the agent's resources", () => {
     );
   });
 
-  test("stay equal in a Guaranteed pod", () => {
+  it("stay equal in a Guaranteed pod", () => {
     const min = { cpu: "150m" };
     const both = { cpu: "150m", memory: "128Mi" };
     assert.deepEqual(resourcesOf([{ type: "Container", min }], [], equal), { requests: both, limits: both });
   });
 
-  test("name what LimitRanger would fill in: little storage, and no devices", () => {
+  it("name what LimitRanger would fill in: little storage, and no devices", () => {
     const max = { "ephemeral-storage": "2Gi" };
     const defaults = { "example.org/device": "1" };
     const storage = {
@@ -84,19 +84,19 @@ describe("the agent's resources", () => {
     assert.equal(given?.limits?.["example.org/device"], "0");
   });
 
-  test("limit no storage where nothing else does: the limit would be the whole pod's", () => {
+  it("limit no storage where nothing else does: the limit would be the whole pod's", () => {
     const item = { type: "Container", defaultRequest: { "ephemeral-storage": "1Gi" } };
     const given = resourcesOf([item]);
     assert.deepEqual(given?.requests?.["ephemeral-storage"], "32Mi");
     assert.deepEqual(given?.limits?.["ephemeral-storage"], undefined);
   });
 
-  test("are those of the settings where the pod itself breaks a rule: it is refused anyway, or the rule is old", () => {
+  it("are those of the settings where the pod itself breaks a rule: it is refused anyway, or the rule is old", () => {
     assert.deepEqual(resourcesOf([], [{ "limits.memory": "1Gi" }])?.limits, { cpu: "100m", memory: "128Mi" });
   });
 });
 
-test("a pod with hundreds of containers and invented resources is planned like any other", () => {
+it("a pod with hundreds of containers and invented resources is planned like any other", () => {
   const usual = crowdedPodPlanner((_, resource) => `example.org/r${resource}`);
   const invented = crowdedPodPlanner((container, resource) => `example.org/r${container}-${resource}`);
   assert.deepEqual(invented(), usual());

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { after, before, describe, test } from "node:test";
+import { after, before, describe, it } from "node:test";
 import type { KubeObject } from "../../../../lib/kube/KubeObject.ts";
 import { eventually, patience } from "../../../../testkit/time/eventually.ts";
 import { failure } from "./failure.ts";
@@ -85,14 +85,14 @@ export function admissionCases(suite: Suite): void {
       await webhook.close();
     });
 
-    test("and makes its patch part of the pod", async () => {
+    it("and makes its patch part of the pod", async () => {
       const made = await create("patched", "patches");
       assert.deepEqual(made.metadata.annotations, { marked: "yes" });
       const stored = await suite.api.get(suite.reference("patched", "Pod"), suite.call);
       assert.deepEqual(stored.metadata.annotations, { marked: "yes" });
     });
 
-    test("with the final pod, except for the fields that are set last", async () => {
+    it("with the final pod, except for the fields that are set last", async () => {
       await create("asked", "patches");
       const [request, ...more] = requests("asked");
       assert.equal(more.length, 0);
@@ -113,7 +113,7 @@ export function admissionCases(suite: Suite): void {
       assert.deepEqual([object.metadata.uid, object.metadata.resourceVersion], [undefined, undefined]);
     });
 
-    test("in a dry run too, and says so", async () => {
+    it("in a dry run too, and says so", async () => {
       const made = await create("dry-pod", "patches", true);
       assert.deepEqual(made.metadata.annotations, { marked: "yes" });
       assert.deepEqual(
@@ -122,7 +122,7 @@ export function admissionCases(suite: Suite): void {
       );
     });
 
-    test("and refuses the pod when it does, with its code and words", async () => {
+    it("and refuses the pod when it does, with its code and words", async () => {
       const denied = await failure(create("denied", "denies"));
       assert.deepEqual([denied.status, denied.reason], [403, "Forbidden"]);
       assert.match(denied.message, /admission webhook "denies.example.org" denied the request: not today/);
@@ -131,7 +131,7 @@ export function admissionCases(suite: Suite): void {
       assert.match(shrugged.message, /denied the request without explanation/);
     });
 
-    test("and refuses the pod when the call fails, unless failures are ignored", async () => {
+    it("and refuses the pod when the call fails, unless failures are ignored", async () => {
       for (const label of ["fails", "distrusts", "service"]) {
         const failed = await failure(create(`pod-${label}`, label));
         assert.deepEqual([label, failed.status, failed.reason], [label, 500, "InternalError"]);
@@ -139,12 +139,12 @@ export function admissionCases(suite: Suite): void {
       assert.ok((await create("ignored", "ignores")).metadata.uid);
     });
 
-    test("and refuses the pod when its patch does not fit, even where failures are ignored", async () => {
+    it("and refuses the pod when its patch does not fit, even where failures are ignored", async () => {
       const failed = await failure(create("broken", "breaks"));
       assert.deepEqual([failed.status, failed.reason], [500, "InternalError"]);
     });
 
-    test("only where its selectors fit", async () => {
+    it("only where its selectors fit", async () => {
       assert.ok((await create("free", "nothing")).metadata.uid);
       assert.ok((await create("elsewhere", "elsewhere")).metadata.uid);
       assert.deepEqual([...requests("free"), ...requests("elsewhere")], []);

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { it } from "node:test";
 import type { KubeObject } from "../../../../lib/kube/KubeObject.ts";
 import { issueAuthority } from "../../../../webhook/tls/CertificateAuthority.ts";
 import { failure } from "./failure.ts";
@@ -20,7 +20,7 @@ const configurations = {
 
 /** Server-side apply. */
 export function applyCases(suite: Suite): void {
-  test("applies: creates, changes what the manager owns, removes what it no longer names", async () => {
+  it("applies: creates, changes what the manager owns, removes what it no longer names", async () => {
     const apply = (data: Record<string, string>) =>
       suite.api.patch<ConfigMap>(
         suite.reference("apply"),
@@ -42,7 +42,7 @@ export function applyCases(suite: Suite): void {
     );
   });
 
-  test("refuses to apply over a field of another manager unless forced", async () => {
+  it("refuses to apply over a field of another manager unless forced", async () => {
     await suite.api.create(suite.configMap("owned", { data: { a: "1" } }), {
       ...suite.call,
       fieldManager: "owner",
@@ -59,7 +59,7 @@ export function applyCases(suite: Suite): void {
     assert.deepEqual(forced.data, { a: "2" });
   });
 
-  test("changes nothing when the same is applied again", async () => {
+  it("changes nothing when the same is applied again", async () => {
     const body = suite.configMap("apply-again", { data: { a: "1" } });
     const patch = { type: "apply", fieldManager: "suite", body } as const;
     const first = await suite.api.patch(suite.reference("apply-again"), patch, suite.call);
@@ -67,7 +67,7 @@ export function applyCases(suite: Suite): void {
     assert.equal(second.metadata.resourceVersion, first.metadata.resourceVersion);
   });
 
-  test("leaves a field that is given up to its other owner", async () => {
+  it("leaves a field that is given up to its other owner", async () => {
     const apply = (fieldManager: string, data: Record<string, string>) =>
       suite.api.patch<ConfigMap>(
         suite.reference("shared"),
@@ -80,7 +80,7 @@ export function applyCases(suite: Suite): void {
     assert.deepEqual((await apply("two", { d: "1" })).data, { c: "1", d: "1" });
   });
 
-  test("takes a field over by force, so that its former manager conflicts from then on", async () => {
+  it("takes a field over by force, so that its former manager conflicts from then on", async () => {
     const apply = (fieldManager: string, a: string, force: boolean) =>
       suite.api.patch<ConfigMap>(
         suite.reference("taken"),
@@ -93,7 +93,7 @@ export function applyCases(suite: Suite): void {
     assert.deepEqual((await apply("one", "2", false)).data, { a: "2" });
   });
 
-  test("lets an update take a field from its applier", async () => {
+  it("lets an update take a field from its applier", async () => {
     const body = suite.configMap("overwritten", { data: { a: "1", b: "1" } });
     const patch = { type: "apply", fieldManager: "suite", body } as const;
     await suite.api.patch(suite.reference("overwritten"), patch, suite.call);
@@ -112,7 +112,7 @@ export function applyCases(suite: Suite): void {
     assert.deepEqual(applied.data, { a: "2", b: "1" });
   });
 
-  test("applies one field of one webhook, and leaves all others to their owners", async () => {
+  it("applies one field of one webhook, and leaves all others to their owners", async () => {
     const name = `apply-${suite.namespace}`;
     const reference = { apiVersion: configurations.apiVersion, kind: configurations.kind, name };
     const webhook = (name: string) => ({

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { it } from "node:test";
 import type { KubeObject } from "../../../../lib/kube/KubeObject.ts";
 import { failure } from "./failure.ts";
 import type { ConfigMap, Suite } from "./Suite.ts";
@@ -17,7 +17,7 @@ export function fencingCases(suite: Suite): void {
     spec: { holderIdentity, leaseTransitions: 1 },
   });
 
-  test("refuses to replace a Lease unseen, and lets a ConfigMap be", async () => {
+  it("refuses to replace a Lease unseen, and lets a ConfigMap be", async () => {
     await suite.api.create(lease("unseen", "a"), suite.call);
     const error = await failure(suite.api.update(lease("unseen", "b"), suite.call));
     assert.deepEqual([error.status, error.reason], [422, "Invalid"]);
@@ -26,7 +26,7 @@ export function fencingCases(suite: Suite): void {
     assert.deepEqual(updated.data, { b: "2" });
   });
 
-  test("accepts only one of several updates to the same version of a Lease", async () => {
+  it("accepts only one of several updates to the same version of a Lease", async () => {
     const { metadata } = await suite.api.create(lease("race", ""), suite.call);
     const claims = ["a", "b", "c"].map((holder) =>
       suite.api.update({ ...lease("race", holder), metadata }, suite.call).then(
@@ -37,7 +37,7 @@ export function fencingCases(suite: Suite): void {
     assert.deepEqual((await Promise.all(claims)).sort(), ["Conflict", "Conflict", "won"]);
   });
 
-  test("refuses to replace an object that has been made again", async () => {
+  it("refuses to replace an object that has been made again", async () => {
     const first = await suite.api.create(suite.configMap("again"), suite.call);
     await suite.api.delete(suite.reference("again"), suite.call);
     const second = await suite.api.create(suite.configMap("again"), suite.call);
@@ -49,7 +49,7 @@ export function fencingCases(suite: Suite): void {
     assert.deepEqual([deletion.status, deletion.reason], [409, "Conflict"]);
   });
 
-  test("refuses a JSON patch and an apply that carry an older resourceVersion", async () => {
+  it("refuses a JSON patch and an apply that carry an older resourceVersion", async () => {
     const { metadata } = await suite.api.create(suite.configMap("older", { data: { a: "1" } }), suite.call);
     const { resourceVersion = "" } = metadata;
     await suite.api.patch(
@@ -68,7 +68,7 @@ export function fencingCases(suite: Suite): void {
     }
   });
 
-  test("changes nothing in a dry run", async () => {
+  it("changes nothing in a dry run", async () => {
     const made = await suite.api.create(suite.configMap("dry-change", { data: { a: "1" } }), suite.call);
     const dry = { ...suite.call, dryRun: true };
     const body = { data: { a: "2" } };
@@ -82,7 +82,7 @@ export function fencingCases(suite: Suite): void {
     assert.deepEqual(await suite.api.get(suite.reference("dry-change"), suite.call), made);
   });
 
-  test("keeps what a writer may not change", async () => {
+  it("keeps what a writer may not change", async () => {
     const made = await suite.api.create(suite.configMap("kept"), suite.call);
     const body = {
       metadata: { creationTimestamp: "2020-01-01T00:00:00Z", generation: 7, labels: { a: "1" } },
@@ -93,7 +93,7 @@ export function fencingCases(suite: Suite): void {
     assert.deepEqual(patched.metadata.labels, { a: "1" });
   });
 
-  test("keeps an object until its last finalizer has gone", async () => {
+  it("keeps an object until its last finalizer has gone", async () => {
     const finalizers = ["example.org/wait"];
     await suite.api.create(suite.configMap("held", { metadata: { finalizers } }), suite.call);
     await suite.api.delete(suite.reference("held"), suite.call);

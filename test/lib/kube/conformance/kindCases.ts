@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { it } from "node:test";
 import type { KubeObject } from "../../../../lib/kube/KubeObject.ts";
 import { failure } from "./failure.ts";
 import type { Suite } from "./Suite.ts";
@@ -11,7 +11,7 @@ interface StellarNode extends KubeObject {
 
 /** The behavior of specific kinds and subresources. */
 export function kindCases(suite: Suite): void {
-  test("holds a Lease, with its times as they were written", async () => {
+  it("holds a Lease, with its times as they were written", async () => {
     const spec = {
       holderIdentity: "a/b/c",
       leaseDurationSeconds: 15,
@@ -27,7 +27,7 @@ export function kindCases(suite: Suite): void {
     assert.deepEqual((await suite.api.create(lease, suite.call)).spec, spec);
   });
 
-  test("keeps EndpointSlices with their conditions", async () => {
+  it("keeps EndpointSlices with their conditions", async () => {
     const slice = {
       apiVersion: "discovery.k8s.io/v1",
       kind: "EndpointSlice",
@@ -43,7 +43,7 @@ export function kindCases(suite: Suite): void {
     assert.deepEqual(made.ports, slice.ports);
   });
 
-  test("gives out a token for a service account", async () => {
+  it("gives out a token for a service account", async () => {
     const account = {
       apiVersion: "v1",
       kind: "ServiceAccount",
@@ -59,12 +59,12 @@ export function kindCases(suite: Suite): void {
     assert.ok(Date.parse(expirationTimestamp) > Date.parse("2020-01-01"));
   });
 
-  test("returns NotFound for the eviction of a missing pod", async () => {
+  it("returns NotFound for the eviction of a missing pod", async () => {
     const error = await failure(suite.api.evict({ namespace: suite.namespace, name: "gone" }, suite.call));
     assert.deepEqual([error.status, error.reason], [404, "NotFound"]);
   });
 
-  test("counts generations of a StellarNode by its spec, and keeps its status apart", async () => {
+  it("counts generations of a StellarNode by its spec, and keeps its status apart", async () => {
     const spec = { nodeType: "Validator", network: "Testnet", version: "v27.1.0" };
     const node: StellarNode = {
       apiVersion: "stellar.org/v1alpha1",
@@ -84,7 +84,7 @@ export function kindCases(suite: Suite): void {
     assert.deepEqual([suspended.metadata.generation, suspended.spec], [2, { ...spec, suspended: true }]);
   });
 
-  test("knows no strategic merge patch of a custom resource", async () => {
+  it("knows no strategic merge patch of a custom resource", async () => {
     const reference = suite.reference("any", "StellarNode", "stellar.org/v1alpha1");
     const spec = { nodeType: "Validator", network: "Testnet", version: "v27.1.0" };
     await suite.api.create(
@@ -97,7 +97,7 @@ export function kindCases(suite: Suite): void {
     assert.deepEqual([error.status, error.reason], [415, "UnsupportedMediaType"]);
   });
 
-  test("labels a namespace with its name", async () => {
+  it("labels a namespace with its name", async () => {
     const found = await suite.api.get(
       { apiVersion: "v1", kind: "Namespace", name: suite.namespace },
       suite.call,
@@ -105,7 +105,7 @@ export function kindCases(suite: Suite): void {
     assert.equal(found.metadata.labels?.["kubernetes.io/metadata.name"], suite.namespace);
   });
 
-  test("never changes the role of a binding", async () => {
+  it("never changes the role of a binding", async () => {
     const apiGroup = "rbac.authorization.k8s.io";
     const binding = {
       apiVersion: `${apiGroup}/v1`,
@@ -122,7 +122,7 @@ export function kindCases(suite: Suite): void {
     assert.deepEqual(emptied.subjects ?? [], []);
   });
 
-  test("keeps a Secret's text as its data", async () => {
+  it("keeps a Secret's text as its data", async () => {
     const secret: KubeObject & { readonly data?: unknown; readonly stringData?: unknown } = {
       apiVersion: "v1",
       kind: "Secret",
@@ -133,7 +133,7 @@ export function kindCases(suite: Suite): void {
     assert.deepEqual([made.data, made.stringData], [{ a: "dGV4dA==" }, undefined]);
   });
 
-  test("refuses a Lease whose time has not six digits of a second", async () => {
+  it("refuses a Lease whose time has not six digits of a second", async () => {
     const spec = { holderIdentity: "a", renewTime: "2026-01-02T03:04:05Z" };
     const lease = { apiVersion: "coordination.k8s.io/v1", kind: "Lease" };
     const metadata = { name: "coarse", namespace: suite.namespace };
@@ -141,7 +141,7 @@ export function kindCases(suite: Suite): void {
     assert.deepEqual([error.status, error.reason], [400, "BadRequest"]);
   });
 
-  test("never deletes the namespaces that the server itself needs", async () => {
+  it("never deletes the namespaces that the server itself needs", async () => {
     const error = await failure(
       suite.api.delete({ apiVersion: "v1", kind: "Namespace", name: "kube-system" }, suite.call),
     );

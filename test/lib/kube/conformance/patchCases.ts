@@ -1,18 +1,18 @@
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { it } from "node:test";
 import { failure } from "./failure.ts";
 import type { ConfigMap, Suite } from "./Suite.ts";
 
 /** Patches other than server-side apply. */
 export function patchCases(suite: Suite): void {
-  test("patches strategically: merges maps, removes keys that are null", async () => {
+  it("patches strategically: merges maps, removes keys that are null", async () => {
     await suite.api.create(suite.configMap("strategic", { data: { a: "1", b: "2" } }), suite.call);
     const patch = { type: "strategic", body: { data: { a: null, c: "3" } } } as const;
     const patched = await suite.api.patch<ConfigMap>(suite.reference("strategic"), patch, suite.call);
     assert.deepEqual(patched.data, { b: "2", c: "3" });
   });
 
-  test("replaces a map whole when a strategic patch says so", async () => {
+  it("replaces a map whole when a strategic patch says so", async () => {
     await suite.api.create(suite.configMap("replace", { data: { a: "1", b: "2" } }), suite.call);
     const patch = { type: "strategic", body: { data: { $patch: "replace", c: "3" } } } as const;
     assert.deepEqual((await suite.api.patch<ConfigMap>(suite.reference("replace"), patch, suite.call)).data, {
@@ -20,7 +20,7 @@ export function patchCases(suite: Suite): void {
     });
   });
 
-  test("patches by merge and by JSON patch", async () => {
+  it("patches by merge and by JSON patch", async () => {
     await suite.api.create(suite.configMap("merge", { data: { a: "1", b: "2" } }), suite.call);
     const merged = await suite.api.patch<ConfigMap>(
       suite.reference("merge"),
@@ -43,7 +43,7 @@ export function patchCases(suite: Suite): void {
     assert.deepEqual(patched.data, { c: "3", d: "4" });
   });
 
-  test("refuses a JSON patch whose test fails", async () => {
+  it("refuses a JSON patch whose test fails", async () => {
     await suite.api.create(suite.configMap("json-test", { data: { a: "1" } }), suite.call);
     const body = [{ op: "test", path: "/data/a", value: "2" }];
     const error = await failure(
@@ -53,7 +53,7 @@ export function patchCases(suite: Suite): void {
   });
 
   for (const type of ["strategic", "merge"] as const) {
-    test(`refuses a ${type} patch that carries an older resourceVersion`, async () => {
+    it(`refuses a ${type} patch that carries an older resourceVersion`, async () => {
       const name = `fenced-${type}`;
       const first = await suite.api.create(suite.configMap(name), suite.call);
       const { resourceVersion } = first.metadata;
@@ -66,14 +66,14 @@ export function patchCases(suite: Suite): void {
     });
   }
 
-  test("leaves the resourceVersion as it is when a strategic patch changes nothing", async () => {
+  it("leaves the resourceVersion as it is when a strategic patch changes nothing", async () => {
     const first = await suite.api.create(suite.configMap("strategic-same", { data: { a: "1" } }), suite.call);
     const patch = { type: "strategic", body: { data: { a: "1", b: null } } } as const;
     const patched = await suite.api.patch(suite.reference("strategic-same"), patch, suite.call);
     assert.equal(patched.metadata.resourceVersion, first.metadata.resourceVersion);
   });
 
-  test("leaves out a map whose last key a patch has removed", async () => {
+  it("leaves out a map whose last key a patch has removed", async () => {
     await suite.api.create(
       suite.configMap("emptied", { data: { a: "1" }, metadata: { labels: { a: "1" } } }),
       suite.call,
@@ -86,7 +86,7 @@ export function patchCases(suite: Suite): void {
     assert.deepEqual([patched.data, patched.metadata.labels], [undefined, undefined]);
   });
 
-  test("refuses a patch that gives the object another name", async () => {
+  it("refuses a patch that gives the object another name", async () => {
     await suite.api.create(suite.configMap("renamed"), suite.call);
     const body = { metadata: { name: "another" } };
     for (const type of ["merge", "strategic"] as const) {
@@ -95,7 +95,7 @@ export function patchCases(suite: Suite): void {
     }
   });
 
-  test("refuses a JSON patch that removes what is not there", async () => {
+  it("refuses a JSON patch that removes what is not there", async () => {
     await suite.api.create(suite.configMap("json-missing"), suite.call);
     const body = [{ op: "remove", path: "/data/a" }];
     const error = await failure(

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { it } from "node:test";
 import type { KubeObject } from "../../../../lib/kube/KubeObject.ts";
 import { changes } from "./changes.ts";
 import { failure } from "./failure.ts";
@@ -36,7 +36,7 @@ export function podCases(suite: Suite): void {
     assert.equal((await failure(suite.api.get(reference(name), suite.call))).status, 404);
   };
 
-  test("gives a pod its defaults, and a status of its own", async () => {
+  it("gives a pod its defaults, and a status of its own", async () => {
     const made = await suite.api.create(pod("defaults", {}, { phase: "Running" }), suite.call);
     const { restartPolicy, serviceAccountName, terminationGracePeriodSeconds } = made.spec;
     assert.deepEqual(
@@ -46,13 +46,13 @@ export function podCases(suite: Suite): void {
     assert.equal(made.status?.phase, "Pending");
   });
 
-  test("removes a pod at once that no node has", async () => {
+  it("removes a pod at once that no node has", async () => {
     await suite.api.create(pod("unscheduled"), suite.call);
     await suite.api.delete(reference("unscheduled"), suite.call);
     await gone("unscheduled");
   });
 
-  test("marks a pod that a node has, and removes it with no grace", async () => {
+  it("marks a pod that a node has, and removes it with no grace", async () => {
     await suite.api.create(
       pod("scheduled", { nodeName: "node-1", terminationGracePeriodSeconds: 7 }),
       suite.call,
@@ -87,7 +87,7 @@ export function podCases(suite: Suite): void {
     );
   });
 
-  test("evicts a pod that does not run, whatever its budget", async () => {
+  it("evicts a pod that does not run, whatever its budget", async () => {
     const budget = {
       apiVersion: "policy/v1",
       kind: "PodDisruptionBudget",
@@ -100,7 +100,7 @@ export function podCases(suite: Suite): void {
     await gone("evicted");
   });
 
-  test("evicts only the pod with the given uid", async () => {
+  it("evicts only the pod with the given uid", async () => {
     const { uid = "" } = (await suite.api.create(pod("replaced"), suite.call)).metadata;
     const named = { namespace: suite.namespace, name: "replaced" };
     const another = { ...named, uid: "00000000-0000-4000-8000-00000000ffff" };
@@ -111,7 +111,7 @@ export function podCases(suite: Suite): void {
     await gone("replaced");
   });
 
-  test("binds a token to a pod, and to that pod only", async () => {
+  it("binds a token to a pod, and to that pod only", async () => {
     const account = { namespace: suite.namespace, name: "default" };
     const { uid = "" } = (await suite.api.create(pod("bound"), suite.call)).metadata;
     const bind = async (name: string, uid: string) =>
@@ -124,7 +124,7 @@ export function podCases(suite: Suite): void {
     assert.deepEqual([another.status, another.reason], [409, "Conflict"]);
   });
 
-  test("refuses tokens of accounts that are not there, and tokens of less than ten minutes", async () => {
+  it("refuses tokens of accounts that are not there, and tokens of less than ten minutes", async () => {
     const ask = async (name: string, expirationSeconds: number) =>
       failure(suite.api.createToken({ namespace: suite.namespace, name }, { expirationSeconds }, suite.call));
     const missing = await ask("no-account", 600);
@@ -133,7 +133,7 @@ export function podCases(suite: Suite): void {
     assert.deepEqual([short.status, short.reason], [422, "Invalid"]);
   });
 
-  test("merges a pod's containers and their environment by name", async () => {
+  it("merges a pod's containers and their environment by name", async () => {
     const env = [
       { name: "A", value: "1" },
       { name: "B", value: "2" },

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { it } from "node:test";
 import { failure } from "./failure.ts";
 import type { ConfigMap, Suite } from "./Suite.ts";
 
 /** Reading by name, by selector and by signal. */
 export function readCases(suite: Suite): void {
-  test("lists by label, sorted by name, each with its apiVersion and kind", async () => {
+  it("lists by label, sorted by name, each with its apiVersion and kind", async () => {
     for (const name of ["list-b", "list-a", "list-c"])
       await suite.api.create(suite.inSet("list", name), suite.call);
     await suite.api.create(suite.inSet("other", "list-d"), suite.call);
@@ -25,7 +25,7 @@ export function readCases(suite: Suite): void {
     );
   });
 
-  test("understands selectors of equality, inequality, sets and presence", async () => {
+  it("understands selectors of equality, inequality, sets and presence", async () => {
     await suite.api.create(
       suite.configMap("sel-a", { metadata: { labels: { sel: "a", tier: "x" } } }),
       suite.call,
@@ -42,7 +42,7 @@ export function readCases(suite: Suite): void {
     assert.deepEqual(await select("sel notin (b),tier=x"), ["sel-a"]);
   });
 
-  test("lists cluster-wide objects", async () => {
+  it("lists cluster-wide objects", async () => {
     const list = await suite.api.list({ apiVersion: "v1", kind: "Namespace" }, suite.call);
     assert.ok(list.items.some((item) => item.metadata.name === suite.namespace));
     const found = await suite.api.get(
@@ -52,7 +52,7 @@ export function readCases(suite: Suite): void {
     assert.equal(found.metadata.name, suite.namespace);
   });
 
-  test("lists a collection of one name, which may be empty", async () => {
+  it("lists a collection of one name, which may be empty", async () => {
     await suite.api.create(suite.configMap("one", { data: { a: "1" } }), suite.call);
     const collection = { apiVersion: "v1", kind: "ConfigMap", namespace: suite.namespace };
     const present = await suite.api.list<ConfigMap>({ ...collection, name: "one" }, suite.call);
@@ -64,7 +64,7 @@ export function readCases(suite: Suite): void {
     assert.deepEqual(absent.items, []);
   });
 
-  test("lists in pages of one version, whatever is written in between", async () => {
+  it("lists in pages of one version, whatever is written in between", async () => {
     const names = ["page-a", "page-b", "page-c", "page-d", "page-e"];
     for (const name of names) await suite.api.create(suite.inSet("page", name), suite.call);
     const written: Promise<unknown>[] = [];
@@ -94,7 +94,7 @@ export function readCases(suite: Suite): void {
     );
   });
 
-  test("lists no more than a limit, with the version of the whole", async () => {
+  it("lists no more than a limit, with the version of the whole", async () => {
     for (const name of ["limit-a", "limit-b"]) await suite.api.create(suite.inSet("limit", name), suite.call);
     const all = await suite.api.list(suite.labelled("limit"), suite.call);
     const some = await suite.api.list(suite.labelled("limit"), {
@@ -106,7 +106,7 @@ export function readCases(suite: Suite): void {
     assert.ok(Number(some.resourceVersion) >= Number(all.resourceVersion));
   });
 
-  test("begins a list again when its version is forgotten between two pages", async () => {
+  it("begins a list again when its version is forgotten between two pages", async () => {
     for (const name of ["restart-a", "restart-b", "restart-c"])
       await suite.api.create(suite.inSet("restart", name), suite.call);
     let forgotten: Promise<void> | undefined;
@@ -119,7 +119,7 @@ export function readCases(suite: Suite): void {
     );
   });
 
-  test("returns NotFound for a resource that the server does not serve", async () => {
+  it("returns NotFound for a resource that the server does not serve", async () => {
     const error = await failure(
       suite.api.list(
         { apiVersion: "stellar.example/v9", kind: "StellarNode", namespace: suite.namespace },
@@ -130,7 +130,7 @@ export function readCases(suite: Suite): void {
     assert.equal(error.reason, "NotFound");
   });
 
-  test("returns only metadata on request, under the object's own kind", async () => {
+  it("returns only metadata on request, under the object's own kind", async () => {
     await suite.api.create(suite.inSet("meta", "meta", { big: "x" }), suite.call);
     const metadataOnly = { ...suite.call, metadataOnly: true };
     const one = await suite.api.get<ConfigMap>(suite.reference("meta"), metadataOnly);
@@ -151,7 +151,7 @@ export function readCases(suite: Suite): void {
     assert.deepEqual([first.object.kind, first.object.data], ["ConfigMap", undefined]);
   });
 
-  test("rejects with the signal's reason when the caller has aborted", async () => {
+  it("rejects with the signal's reason when the caller has aborted", async () => {
     const reason = new Error("stop");
     const aborted = { signal: AbortSignal.abort(reason) };
     await assert.rejects(suite.api.get(suite.reference("any"), aborted), (error) => error === reason);

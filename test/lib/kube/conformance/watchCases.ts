@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { it } from "node:test";
 import { failure } from "./failure.ts";
 import { changes } from "./changes.ts";
 import type { Suite } from "./Suite.ts";
@@ -34,7 +34,7 @@ async function bookmarkAfter(
 
 /** Watches, from their beginning to their end. */
 export function watchCases(suite: Suite): void {
-  test("watches from a list on: each change once, in order, with the object as it then was", async () => {
+  it("watches from a list on: each change once, in order, with the object as it then was", async () => {
     await suite.api.create(suite.inSet("watch", "watch-old"), suite.call);
     const { resourceVersion } = await suite.api.list(suite.labelled("watch"), suite.call);
     await suite.api.create(suite.inSet("watch", "watch-a", { n: "1" }), suite.call);
@@ -65,7 +65,7 @@ export function watchCases(suite: Suite): void {
     assert.deepEqual(events.at(-1), { type: "ENDED", end: { reason: "aborted" } });
   });
 
-  test("tells a watch what happens while it is open", async () => {
+  it("tells a watch what happens while it is open", async () => {
     const { resourceVersion } = await suite.api.list(suite.labelled("live"), suite.call);
     const watching = suite.collect(
       suite.labelled("live"),
@@ -77,7 +77,7 @@ export function watchCases(suite: Suite): void {
     assert.deepEqual(changes(await watching), ["ADDED live", "DELETED live"]);
   });
 
-  test("reports an object that no longer fits the selector as deleted, one that now does as added", async () => {
+  it("reports an object that no longer fits the selector as deleted, one that now does as added", async () => {
     await suite.api.create(suite.inSet("moves", "moves"), suite.call);
     const { resourceVersion } = await suite.api.list(suite.labelled("moves"), suite.call);
     const label = async (set: string): Promise<unknown> =>
@@ -96,7 +96,7 @@ export function watchCases(suite: Suite): void {
     assert.deepEqual(changes(events), ["DELETED moves", "ADDED moves"]);
   });
 
-  test("watches one name only, and begins with the state when no version is given", async () => {
+  it("watches one name only, and begins with the state when no version is given", async () => {
     await suite.api.create(suite.configMap("named", { data: { n: "1" } }), suite.call);
     const collection = { apiVersion: "v1", kind: "ConfigMap", namespace: suite.namespace, name: "named" };
     const watching = suite.collect(
@@ -110,7 +110,7 @@ export function watchCases(suite: Suite): void {
     assert.deepEqual(seen, ["ADDED named", "DELETED named"]);
   });
 
-  test("sends a bookmark, if there is news elsewhere, before it ends a watch in good order", async () => {
+  it("sends a bookmark, if there is news elsewhere, before it ends a watch in good order", async () => {
     await suite.api.create(suite.inSet("bookmark", "bookmark"), suite.call);
     const { resourceVersion } = await suite.api.list(suite.labelled("bookmark"), suite.call);
     const { bookmark, news } = await bookmarkAfter(suite, resourceVersion);
@@ -124,7 +124,7 @@ export function watchCases(suite: Suite): void {
     assert.deepEqual(changes(await resumed), ["ADDED bookmark-later"]);
   });
 
-  test("ends a watch in good order when its time is over", async () => {
+  it("ends a watch in good order when its time is over", async () => {
     const { resourceVersion } = await suite.api.list(suite.labelled("over"), suite.call);
     const started = performance.now();
     const events = await suite.collect(
@@ -136,7 +136,7 @@ export function watchCases(suite: Suite): void {
     assert.ok(performance.now() - started > 900);
   });
 
-  test("ends a watch that hears nothing as silent", async () => {
+  it("ends a watch that hears nothing as silent", async () => {
     const { resourceVersion } = await suite.api.list(suite.labelled("silent"), suite.call);
     const events = await suite.collect(
       suite.labelled("silent"),
@@ -146,7 +146,7 @@ export function watchCases(suite: Suite): void {
     assert.deepEqual(events, [{ type: "ENDED", end: { reason: "silent" } }]);
   });
 
-  test("ends a watch that can't be opened as failed", async () => {
+  it("ends a watch that can't be opened as failed", async () => {
     const collection = { apiVersion: "stellar.example/v9", kind: "StellarNode", namespace: suite.namespace };
     const events = await suite.collect(collection, { resourceVersion: "" }, () => false);
     const [event] = events;
@@ -154,7 +154,7 @@ export function watchCases(suite: Suite): void {
     assert.deepEqual([event.end.error.status, event.end.error.reason], [404, "NotFound"]);
   });
 
-  test("waits in silence for a version that is yet to come, and refuses to list from it", async () => {
+  it("waits in silence for a version that is yet to come, and refuses to list from it", async () => {
     const { resourceVersion } = await suite.api.list(suite.labelled("future"), suite.call);
     const future = String(Number(resourceVersion) + 1_000_000);
     const error = await failure(
@@ -174,7 +174,7 @@ export function watchCases(suite: Suite): void {
 
 /** For targets with `expire`. HttpKubeApi.faults.control-plane.test.ts covers the real server's 410. */
 export function expiryCases(suite: Suite): void {
-  test("ends a watch from a version long gone as expired", async () => {
+  it("ends a watch from a version long gone as expired", async () => {
     assert.ok(suite.target.expire);
     const { resourceVersion } = await suite.api.list(suite.labelled("expired"), suite.call);
     await suite.api.create(suite.inSet("expired", "expired"), suite.call);

@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { it } from "node:test";
 import type { KubeObject } from "../../../../lib/kube/KubeObject.ts";
 import { failure } from "./failure.ts";
 import type { ConfigMap, Suite } from "./Suite.ts";
 
 /** Creating, replacing and deleting. */
 export function writeCases(suite: Suite): void {
-  test("creates an object and gives it a uid, a resourceVersion and a time", async () => {
+  it("creates an object and gives it a uid, a resourceVersion and a time", async () => {
     const made = await suite.api.create(suite.configMap("create", { data: { a: "1" } }), suite.call);
     assert.equal(made.metadata.name, "create");
     assert.equal(made.metadata.namespace, suite.namespace);
@@ -17,7 +17,7 @@ export function writeCases(suite: Suite): void {
     assert.deepEqual(made.data, { a: "1" });
   });
 
-  test("makes a name from generateName", async () => {
+  it("makes a name from generateName", async () => {
     const nameless: KubeObject = {
       apiVersion: "v1",
       kind: "ConfigMap",
@@ -27,25 +27,25 @@ export function writeCases(suite: Suite): void {
     assert.match(made.metadata.name ?? "", /^made-.+/);
   });
 
-  test("refuses to create what exists", async () => {
+  it("refuses to create what exists", async () => {
     await suite.api.create(suite.configMap("twice"), suite.call);
     const error = await failure(suite.api.create(suite.configMap("twice"), suite.call));
     assert.deepEqual([error.status, error.reason, error.transient], [409, "AlreadyExists", false]);
   });
 
-  test("refuses to create an object with a resourceVersion", async () => {
+  it("refuses to create an object with a resourceVersion", async () => {
     const error = await failure(
       suite.api.create(suite.configMap("versioned", { metadata: { resourceVersion: "5" } }), suite.call),
     );
     assert.equal(error.status, 500);
   });
 
-  test("refuses a name that is none", async () => {
+  it("refuses a name that is none", async () => {
     const error = await failure(suite.api.create(suite.configMap("Not a name"), suite.call));
     assert.deepEqual([error.status, error.reason, error.transient], [422, "Invalid", false]);
   });
 
-  test("refuses to create in a namespace that does not exist", async () => {
+  it("refuses to create in a namespace that does not exist", async () => {
     const error = await failure(
       suite.api.create(
         suite.configMap("nowhere", { metadata: { namespace: `${suite.namespace}-missing` } }),
@@ -55,7 +55,7 @@ export function writeCases(suite: Suite): void {
     assert.deepEqual([error.status, error.reason], [404, "NotFound"]);
   });
 
-  test("returns NotFound for a get, patch, update or delete of a missing object", async () => {
+  it("returns NotFound for a get, patch, update or delete of a missing object", async () => {
     const errors = await Promise.all([
       failure(suite.api.get(suite.reference("missing"), suite.call)),
       failure(suite.api.patch(suite.reference("missing"), { type: "merge", body: {} }, suite.call)),
@@ -68,13 +68,13 @@ export function writeCases(suite: Suite): void {
     }
   });
 
-  test("creates nothing in a dry run", async () => {
+  it("creates nothing in a dry run", async () => {
     const made = await suite.api.create(suite.configMap("dry"), { ...suite.call, dryRun: true });
     assert.ok(made.metadata.uid);
     assert.equal((await failure(suite.api.get(suite.reference("dry"), suite.call))).status, 404);
   });
 
-  test("names the field manager of a write", async () => {
+  it("names the field manager of a write", async () => {
     const made = await suite.api.create(suite.configMap("managed", { data: { a: "1" } }), {
       ...suite.call,
       fieldManager: "suite",
@@ -94,7 +94,7 @@ export function writeCases(suite: Suite): void {
     ]);
   });
 
-  test("stops naming field managers after a write with one empty entry", async () => {
+  it("stops naming field managers after a write with one empty entry", async () => {
     const made = await suite.api.create(suite.configMap("unmanaged", { data: { a: "1" } }), suite.call);
     const metadata = { ...made.metadata, managedFields: [{}] };
     const reset = await suite.api.update({ ...made, metadata, data: { a: "2" } }, suite.call);
@@ -102,7 +102,7 @@ export function writeCases(suite: Suite): void {
     assert.deepEqual([reset.metadata.managedFields, later.metadata.managedFields], [undefined, undefined]);
   });
 
-  test("replaces an object whose resourceVersion is the stored one, and refuses an older one", async () => {
+  it("replaces an object whose resourceVersion is the stored one, and refuses an older one", async () => {
     const first = await suite.api.create(suite.configMap("update", { data: { a: "1" } }), suite.call);
     const second = await suite.api.update({ ...first, data: { b: "2" } }, suite.call);
     assert.deepEqual(second.data, { b: "2" });
@@ -115,7 +115,7 @@ export function writeCases(suite: Suite): void {
     });
   });
 
-  test("leaves the resourceVersion as it is when a write changes nothing", async () => {
+  it("leaves the resourceVersion as it is when a write changes nothing", async () => {
     const first = await suite.api.create(suite.configMap("same", { data: { a: "1" } }), {
       ...suite.call,
       fieldManager: "m",
@@ -131,7 +131,7 @@ export function writeCases(suite: Suite): void {
     assert.equal(updated.metadata.resourceVersion, first.metadata.resourceVersion);
   });
 
-  test("deletes only the object of the uid and resourceVersion given", async () => {
+  it("deletes only the object of the uid and resourceVersion given", async () => {
     const made = await suite.api.create(suite.configMap("delete"), suite.call);
     const wrongUid = await failure(
       suite.api.delete(suite.reference("delete"), { ...suite.call, uid: "another" }),

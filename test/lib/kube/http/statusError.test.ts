@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { it } from "node:test";
 import { statusError } from "../../../../lib/kube/http/statusError.ts";
 
-test("an error carries the causes of its Status as data", () => {
+it("an error carries the causes of its Status as data", () => {
   const causes = [
     {
       reason: "NamespaceTerminating",
@@ -18,7 +18,7 @@ test("an error carries the causes of its Status as data", () => {
   );
 });
 
-test("a server may ask for a pause of a minute at most, whatever it says", () => {
+it("a server may ask for a pause of a minute at most, whatever it says", () => {
   for (const [header, pause] of [
     ["7", 7_000],
     ["3600", 60_000],

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { describe, test } from "node:test";
+import { describe, it } from "node:test";
 import * as fc from "fast-check";
 import { ApiError } from "../../../../lib/kube/ApiError.ts";
 import type { WatchEnd } from "../../../../lib/kube/KubeApi.ts";
@@ -72,7 +72,7 @@ function setUp(
 }
 
 describe("Reflector", () => {
-  test("lists again when the server comes back with an earlier version, as after a restored backup", async () => {
+  it("lists again when the server comes back with an earlier version, as after a restored backup", async () => {
     const { clock, api, reflector, end } = setUp();
     api.listAnswers.push(list(100, object("a", 90)), list(80, object("a", 70)));
     api.watchScripts.push([{ after: 1_000, end: failed(0) }]);
@@ -85,7 +85,7 @@ describe("Reflector", () => {
 
   const unconverted = error(500, "conversion webhook for stellar.org/v1alpha1, Kind=StellarNode failed");
 
-  test("opens a broken watch again although lists fail without a conversion webhook", async () => {
+  it("opens a broken watch again although lists fail without a conversion webhook", async () => {
     const { clock, api, reflector, end } = setUp();
     api.listAnswers.push(list(5, object("a", 3)));
     api.watchScripts.push(
@@ -100,7 +100,7 @@ describe("Reflector", () => {
     await end();
   });
 
-  test("still notices an earlier version if the first check of it failed without a conversion webhook", async () => {
+  it("still notices an earlier version if the first check of it failed without a conversion webhook", async () => {
     const { clock, api, reflector, end } = setUp();
     api.listAnswers.push(list(100, object("a", 90)), list(80, object("a", 70)));
     api.watchScripts.push([{ after: 1_000, end: failed(0) }]);
@@ -113,7 +113,7 @@ describe("Reflector", () => {
     await end();
   });
 
-  test("opens no watch while checks of the version get no answer", async () => {
+  it("opens no watch while checks of the version get no answer", async () => {
     const { clock, api, end } = setUp();
     api.listAnswers.push(list(5));
     api.watchScripts.push([{ after: 1_000, end: failed(0) }]);
@@ -123,7 +123,7 @@ describe("Reflector", () => {
     await end();
   });
 
-  test("gives each page of a list twice the time after a timeout, up to half a minute", async () => {
+  it("gives each page of a list twice the time after a timeout, up to half a minute", async () => {
     const { clock, api, reflector, end } = setUp();
     const timeout = error(0, "Timeout");
     api.listAnswers.push(timeout, error(503), timeout, timeout, timeout, list(5));
@@ -136,7 +136,7 @@ describe("Reflector", () => {
     await end();
   });
 
-  test("lists again within 40 s of a list whose answer is lost", async () => {
+  it("lists again within 40 s of a list whose answer is lost", async () => {
     const { clock, api, end } = setUp();
     const starts: number[] = [];
     api.list = async (_collection, { deadline = 0, signal }) => {
@@ -150,7 +150,7 @@ describe("Reflector", () => {
     await end();
   });
 
-  test("gives a small collection no more time: nothing but a lost answer is late there", async () => {
+  it("gives a small collection no more time: nothing but a lost answer is late there", async () => {
     const { clock, api, end } = setUp(30_000, { relistOnFailure: true });
     api.listAnswers.push(error(0, "Timeout"));
     await clock.advance(100_000);
@@ -158,7 +158,7 @@ describe("Reflector", () => {
     await end();
   });
 
-  test("treats a list that is older than its content as a failure", async () => {
+  it("treats a list that is older than its content as a failure", async () => {
     const { clock, api, seen, reflector, end } = setUp();
     api.listAnswers.push(list(10, object("a", 9)), list(8), list(11, object("a", 9), object("b", 11)));
     api.watchScripts.push([{ after: 1_000, end: { reason: "expired" } }]);
@@ -169,7 +169,7 @@ describe("Reflector", () => {
     await end();
   });
 
-  test("does not replace an object with an older one from a list", async () => {
+  it("does not replace an object with an older one from a list", async () => {
     const { clock, api, seen, reflector, end } = setUp();
     api.listAnswers.push(list("", object("a", 9)), list("", object("a", 8)), list("", object("a", 10)));
     api.watchScripts.push([{ after: 1_000, end: { reason: "expired" } }]);
@@ -181,7 +181,7 @@ describe("Reflector", () => {
     await end();
   });
 
-  test("accepts an older list after a minute, because the server was restored from a backup", async () => {
+  it("accepts an older list after a minute, because the server was restored from a backup", async () => {
     const { clock, api, reflector, end } = setUp();
     api.listAnswers.push(list(10, object("a", 9)), list(5, object("b", 4)));
     api.watchScripts.push([{ after: 1_000, end: { reason: "expired" } }]);
@@ -192,7 +192,7 @@ describe("Reflector", () => {
     await end();
   });
 
-  test("after it has accepted a restore, rejects the next older list for a minute again", async () => {
+  it("after it has accepted a restore, rejects the next older list for a minute again", async () => {
     const { clock, api, reflector, end } = setUp();
     api.listAnswers.push(list(10, object("a", 9)), list(5, object("b", 4)));
     const expires = [{ after: 1_000, end: { reason: "expired" } }] as const;
@@ -206,7 +206,7 @@ describe("Reflector", () => {
     await end();
   });
 
-  test("lists the latest state, then follows the events of a watch", async () => {
+  it("lists the latest state, then follows the events of a watch", async () => {
     const { clock, api, seen, reflector, end } = setUp();
     api.listAnswers.push(list(5, object("a", 3)));
     api.watchScripts.push([
@@ -225,7 +225,7 @@ describe("Reflector", () => {
     await end();
   });
 
-  test("reports an empty collection once", async () => {
+  it("reports an empty collection once", async () => {
     const { clock, api, seen, end } = setUp();
     api.listAnswers.push(list(5));
     await clock.advance(120_000);
@@ -233,7 +233,7 @@ describe("Reflector", () => {
     await end();
   });
 
-  test("stays fresh with one request per maxAge if nothing changes", async () => {
+  it("stays fresh with one request per maxAge if nothing changes", async () => {
     const { clock, api, reflector, end } = setUp(30_000);
     api.listAnswers.push(list(5, object("a", 3)));
     let oldest = 0;
@@ -247,7 +247,7 @@ describe("Reflector", () => {
     await end();
   });
 
-  test("uses the watchDuration of that moment for each watch, minus up to a tenth", async () => {
+  it("uses the watchDuration of that moment for each watch, minus up to a tenth", async () => {
     let term = 3_600_000;
     const { clock, api, end } = setUp(30_000, { watchDuration: () => term });
     api.listAnswers.push(list(5, object("a", 3)));
@@ -260,7 +260,7 @@ describe("Reflector", () => {
     await end();
   });
 
-  test("reopens a watch after maxSilence without a failure", async () => {
+  it("reopens a watch after maxSilence without a failure", async () => {
     const { clock, api, seen, end } = setUp(30_000, { watchDuration: () => 3_600_000, maxSilence: 20_000 });
     api.listAnswers.push(list(5, object("a", 3)));
     api.watchScripts.push([{ after: 20_000, end: { reason: "silent" } }]);
@@ -276,7 +276,7 @@ describe("Reflector", () => {
     await end();
   });
 
-  test("lists again after each failure with relistOnFailure", async () => {
+  it("lists again after each failure with relistOnFailure", async () => {
     const { clock, api, seen, end } = setUp(30_000, { relistOnFailure: true });
     api.listAnswers.push(list(5, object("a", 3)), list(9, object("a", 8)));
     api.watchScripts.push([{ after: 1_000, end: failed(503) }]);
@@ -287,7 +287,7 @@ describe("Reflector", () => {
     await end();
   });
 
-  test("reports the age of the previous content with each change", async () => {
+  it("reports the age of the previous content with each change", async () => {
     const { clock, api, befores, end } = setUp(30_000);
     api.listAnswers.push(list(5, object("a", 3)));
     api.watchScripts.push([
@@ -299,7 +299,7 @@ describe("Reflector", () => {
     await end();
   });
 
-  test("resumes from the last bookmark or event, without a list", async () => {
+  it("resumes from the last bookmark or event, without a list", async () => {
     const { clock, api, end } = setUp();
     api.listAnswers.push(list(5));
     api.watchScripts.push([
@@ -316,7 +316,7 @@ describe("Reflector", () => {
     await end();
   });
 
-  test("lists again if the version has expired, and reports missed changes", async () => {
+  it("lists again if the version has expired, and reports missed changes", async () => {
     const { clock, api, seen, end } = setUp();
     api.listAnswers.push(list(5, object("a", 3), object("b", 4)), list(900, object("b", 4)));
     api.watchScripts.push([{ after: 2_000, end: { reason: "expired" } }]);
@@ -327,7 +327,7 @@ describe("Reflector", () => {
     await end();
   });
 
-  test("keeps its content through errors, reports the first one and the recovery, and grows old meanwhile", async () => {
+  it("keeps its content through errors, reports the first one and the recovery, and grows old meanwhile", async () => {
     const { clock, api, seen, reflector, end } = setUp();
     api.listAnswers.push(list(5, object("a", 3)));
     api.watchScripts.push([{ after: 1_000, end: failed(0, "ConnectionFailed") }]);
@@ -343,7 +343,7 @@ describe("Reflector", () => {
     await end();
   });
 
-  test("backs off after failures, up to 30 s, with jitter", async () => {
+  it("backs off after failures, up to 30 s, with jitter", async () => {
     const { clock, api, end } = setUp();
     api.listAnswers.push(error(503));
     await clock.advance(200_000);
@@ -355,7 +355,7 @@ describe("Reflector", () => {
     await end();
   });
 
-  test("obeys Retry-After", async () => {
+  it("obeys Retry-After", async () => {
     const { clock, api, heartbeat, end } = setUp();
     api.listAnswers.push(error(429, "TooManyRequests", 70_000), list(5));
     await clock.advance(69_000);
@@ -366,7 +366,7 @@ describe("Reflector", () => {
     await end();
   });
 
-  test("confirms its recovery within seconds after an outage", async () => {
+  it("confirms its recovery within seconds after an outage", async () => {
     const { clock, api, seen, reflector, end } = setUp();
     api.listAnswers.push(list(5));
     api.watchScripts.push([{ after: 1_000, end: failed(503) }]);
@@ -380,7 +380,7 @@ describe("Reflector", () => {
     await end();
   });
 
-  test("is not fresh while it catches up after an outage, until a watch has ended normally", async () => {
+  it("is not fresh while it catches up after an outage, until a watch has ended normally", async () => {
     const { clock, api, seen, reflector, end } = setUp();
     api.listAnswers.push(list(5, object("a", 3)));
     api.watchScripts.push(
@@ -404,7 +404,7 @@ describe("Reflector", () => {
     await end();
   });
 
-  test("is not made fresh by an event after a long silence", async () => {
+  it("is not made fresh by an event after a long silence", async () => {
     const { clock, api, reflector, end } = setUp(30_000, { watchDuration: () => 3_600_000 });
     api.listAnswers.push(list(5, object("a", 3)));
     api.watchScripts.push([
@@ -418,7 +418,7 @@ describe("Reflector", () => {
     await end();
   });
 
-  test("treats a silent watch as a failure, and reopens it", async () => {
+  it("treats a silent watch as a failure, and reopens it", async () => {
     const { clock, api, seen, end } = setUp();
     api.listAnswers.push(list(5));
     api.watchScripts.push([{ after: 31_000, end: { reason: "silent" } }]);
@@ -428,7 +428,7 @@ describe("Reflector", () => {
     await end();
   });
 
-  test("lists again if the server does not know the version, because it may have been restored", async () => {
+  it("lists again if the server does not know the version, because it may have been restored", async () => {
     const { clock, api, reflector, end } = setUp();
     api.listAnswers.push(list(500, object("a", 499)), list(20, object("b", 18)));
     api.watchScripts.push([{ end: failed(504, "Timeout") }]);
@@ -440,7 +440,7 @@ describe("Reflector", () => {
     await end();
   });
 
-  test("backs off if a server ends each watch at once, and is not made fresh by that", async () => {
+  it("backs off if a server ends each watch at once, and is not made fresh by that", async () => {
     const { clock, api, reflector, end } = setUp();
     api.listAnswers.push(list(5));
     for (let round = 0; round < 100; round += 1) api.watchScripts.push([{ end: closed }]);
@@ -453,7 +453,7 @@ describe("Reflector", () => {
     await end();
   });
 
-  test("backs off if every version has expired", async () => {
+  it("backs off if every version has expired", async () => {
     const { clock, api, end } = setUp();
     api.listAnswers.push(list(5));
     for (let round = 0; round < 100; round += 1) api.watchScripts.push([{ end: { reason: "expired" } }]);
@@ -462,7 +462,7 @@ describe("Reflector", () => {
     await end();
   });
 
-  test("syncs once the resource is served", async () => {
+  it("syncs once the resource is served", async () => {
     const { clock, api, seen, reflector, end } = setUp();
     api.listAnswers.push(error(404, "NotFound"), error(404, "NotFound"), list(7, object("a", 6)));
     await clock.advance(2_000);
@@ -472,7 +472,7 @@ describe("Reflector", () => {
     await end();
   });
 
-  test("starts with a replay if there is no version, and drops what the replay lacks", async () => {
+  it("starts with a replay if there is no version, and drops what the replay lacks", async () => {
     const { clock, api, seen, end } = setUp();
     api.listAnswers.push(list("", object("a", 3)));
     api.watchScripts.push([{ after: 28_000, event: { type: "BOOKMARK", resourceVersion: "80" } }]);
@@ -482,7 +482,7 @@ describe("Reflector", () => {
     await end();
   });
 
-  test("is made fresh by a full watch, even with a clock that is a tenth slow, but not by a much shorter one", async () => {
+  it("is made fresh by a full watch, even with a clock that is a tenth slow, but not by a much shorter one", async () => {
     const ages = async (after: number): Promise<number> => {
       const { clock, api, reflector, end } = setUp();
       api.listAnswers.push(list(5, object("a", 3)));
@@ -496,7 +496,7 @@ describe("Reflector", () => {
     assert.ok((await ages(20_000)) > 35_000);
   });
 
-  test("never replaces an object with an older one", async () => {
+  it("never replaces an object with an older one", async () => {
     const { clock, api, reflector, seen, end } = setUp();
     api.listAnswers.push(list("", object("a", 100)));
     api.watchScripts.push([
@@ -509,7 +509,7 @@ describe("Reflector", () => {
     await end();
   });
 
-  test("removes nothing because of errors", async () => {
+  it("removes nothing because of errors", async () => {
     const ends = fc.constantFrom<WatchEnd>(
       closed,
       { reason: "silent" },

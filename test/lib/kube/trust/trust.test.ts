@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { after, describe, test } from "node:test";
+import { after, describe, it } from "node:test";
 import { openCluster } from "../../../../cli/cluster/openCluster.ts";
 import { HttpKubeApi } from "../../../../lib/kube/http/HttpKubeApi.ts";
 import { loadKubeConnection } from "../../../../lib/kube/loadKubeConnection.ts";
@@ -50,7 +50,7 @@ for (const protocol of ["HTTP/2", "HTTP/1.1"] as const)
     };
 
     for (const [what, form] of Object.entries(clusterForms))
-      test(`is ${form.isRefused ? "refused" : "reached"} with ${what}`, async (t) => {
+      it(`is ${form.isRefused ? "refused" : "reached"} with ${what}`, async (t) => {
         for (const [who, open] of Object.entries(clients)) {
           const api = await open(form);
           t.after(() => api.close());
@@ -62,7 +62,7 @@ for (const protocol of ["HTTP/2", "HTTP/1.1"] as const)
         }
       });
 
-    test("is reached by a kubeconfig that names it without https://", async (t) => {
+    it("is reached by a kubeconfig that names it without https://", async (t) => {
       const form = clusterForms["the root CA"] ?? assert.fail();
       for (const open of [program, command]) {
         const api = await open(server.kubeconfig(form, { server: new URL(server.url).host }));

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { it } from "node:test";
 import { ApiError } from "../../../../lib/kube/ApiError.ts";
 import type { KubeObject } from "../../../../lib/kube/KubeObject.ts";
 import { VirtualClock } from "../../../../testkit/time/VirtualClock.ts";
@@ -41,7 +41,7 @@ async function open() {
   return { clock, api };
 }
 
-test("deleting a namespace deletes its objects", async () => {
+it("deleting a namespace deletes its objects", async () => {
   const { api } = await open();
   await openNamespace(api, "there");
   await api.create(podIn("here", "a"), eachCall);
@@ -58,7 +58,7 @@ test("deleting a namespace deletes its objects", async () => {
   );
 });
 
-test("a token is good for its time, and for its pod's", async () => {
+it("a token is good for its time, and for its pod's", async () => {
   const { api, clock } = await open();
   const { metadata } = await api.create(podIn("here", "a"), eachCall);
   const boundPod = { name: "a", uid: metadata.uid ?? "" };
@@ -77,7 +77,7 @@ test("a token is good for its time, and for its pod's", async () => {
   assert.equal(api.authenticate("made up"), undefined);
 });
 
-test("a running pod is evicted only where its budget's status allows", async () => {
+it("a running pod is evicted only where its budget's status allows", async () => {
   const { api } = await open();
   const budget = { apiVersion: "policy/v1", kind: "PodDisruptionBudget" };
   const spec = { selector: { matchLabels: { app: "a" } } };
@@ -97,7 +97,7 @@ test("a running pod is evicted only where its budget's status allows", async () 
   assert.ok((await api.get(reference("here", "a"), eachCall)).metadata.deletionTimestamp);
 });
 
-test("freezes returned objects, but not the caller's input", async () => {
+it("freezes returned objects, but not the caller's input", async () => {
   const { api } = await open();
   const sent = { ...podIn("here", "a"), spec: { nodeName: "node-1", containers: [{ name: "core" }] } };
   const made = await api.create(sent, eachCall);
@@ -107,7 +107,7 @@ test("freezes returned objects, but not the caller's input", async () => {
   assert.throws(() => made.spec.containers.push({ name: "late" }), TypeError);
 });
 
-test("the same calls give the same objects", async () => {
+it("the same calls give the same objects", async () => {
   const worlds = await Promise.all([open(), open()]);
   const made = worlds.map(async ({ api }) => {
     const { name: _name, ...metadata } = podIn("here", "a").metadata;

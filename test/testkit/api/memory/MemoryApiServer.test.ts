@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { get, type RequestOptions } from "node:https";
 import { text } from "node:stream/consumers";
-import { after, describe, test } from "node:test";
+import { after, describe, it } from "node:test";
 import { HttpKubeApi } from "../../../../lib/kube/http/HttpKubeApi.ts";
 import { systemClock } from "../../../../lib/runtime/Clock.ts";
 import { kubeApiConformance } from "../../../lib/kube/kubeApiConformance.ts";
@@ -44,7 +44,7 @@ describe("MemoryApiServer", async () => {
   };
   const json = async (path: string) => JSON.parse((await ask(path)).body) as Record<string, unknown>;
 
-  test("knows its administrator and the service accounts that it gave tokens, and nobody else", async () => {
+  it("knows its administrator and the service accounts that it gave tokens, and nobody else", async () => {
     const { token } = await api.createToken({ namespace: "here", name: "default" }, {}, eachCall);
     const as = async (authorization?: string) => {
       const { status } = await ask("/api/v1/pods", authorization ? { headers: { authorization } } : {});
@@ -61,7 +61,7 @@ describe("MemoryApiServer", async () => {
     );
   });
 
-  test("speaks HTTP/1.1, and streams watches over it", async () => {
+  it("speaks HTTP/1.1, and streams watches over it", async () => {
     const { body } = await ask("/api/v1/namespaces?watch=true&timeoutSeconds=0");
     const events = body
       .trim()
@@ -71,7 +71,7 @@ describe("MemoryApiServer", async () => {
     assert.ok(events.every(({ type }) => type === "ADDED"));
   });
 
-  test("serves API discovery", async () => {
+  it("serves API discovery", async () => {
     assert.equal((await ask("/readyz")).body, "ok");
     assert.equal((await json("/version"))["minor"], "37");
     assert.deepEqual((await json("/api"))["versions"], ["v1"]);
@@ -83,7 +83,7 @@ describe("MemoryApiServer", async () => {
     assert.equal((await ask("/api/v1/unknowns")).status, 404);
   });
 
-  test("selects by fields, and answers with a Status where it refuses", async () => {
+  it("selects by fields, and answers with a Status where it refuses", async () => {
     const list = await json("/api/v1/namespaces?fieldSelector=metadata.name%3Dhere");
     assert.deepEqual((list["items"] as readonly unknown[]).length, 1);
     const status = await json("/api/v1/namespaces/nowhere");
@@ -92,7 +92,7 @@ describe("MemoryApiServer", async () => {
     assert.equal((await ask("/api/v1/pods?watch=true&labelSelector=a%20b")).status, 400);
   });
 
-  test("proxies requests only to existing pods, and only if a pod proxy is configured", async () => {
+  it("proxies requests only to existing pods, and only if a pod proxy is configured", async () => {
     const pod = { apiVersion: "v1", kind: "Pod", metadata: { namespace: "here", name: "asked" } };
     await api.create({ ...pod, spec: { containers: [{ name: "core", image: "core" }] } }, eachCall);
     const proxying = await MemoryApiServer.start({

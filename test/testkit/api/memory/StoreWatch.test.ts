@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { it } from "node:test";
 import type { WatchEvent, WatchOptions } from "../../../../lib/kube/KubeApi.ts";
 import type { KubeObject } from "../../../../lib/kube/KubeObject.ts";
 import { VirtualClock } from "../../../../testkit/time/VirtualClock.ts";
@@ -25,7 +25,7 @@ function open(options: Partial<WatchOptions> = {}) {
   return { clock, api, events, received, ended };
 }
 
-test("a watch is silent until its timeout if the store does not change", async () => {
+it("a watch is silent until its timeout if the store does not change", async () => {
   const { clock, received, ended } = open();
   await clock.advance(299_999);
   assert.deepEqual(received(), []);
@@ -34,7 +34,7 @@ test("a watch is silent until its timeout if the store does not change", async (
   assert.deepEqual(received(), ["ENDED at 300000"]);
 });
 
-test("news elsewhere come as a bookmark each minute, and two seconds before the end", async () => {
+it("news elsewhere come as a bookmark each minute, and two seconds before the end", async () => {
   const { clock, api, received, ended } = open({ timeoutSeconds: 130 });
   await clock.advance(10);
   await api.create({ apiVersion: "v1", kind: "Namespace", metadata: { name: "elsewhere" } }, eachCall);
@@ -44,7 +44,7 @@ test("news elsewhere come as a bookmark each minute, and two seconds before the 
   assert.deepEqual(received(), [...bookmarks, "ENDED at 130000"]);
 });
 
-test("silence is counted from the last event on", async () => {
+it("silence is counted from the last event on", async () => {
   const { clock, api, received, events, ended } = open({ maxSilence: 1_000 });
   await clock.advance(900);
   await api.create(configMap("a"), eachCall);
@@ -54,7 +54,7 @@ test("silence is counted from the last event on", async () => {
   assert.deepEqual(events.at(-1), { type: "ENDED", end: { reason: "silent" }, at: 1900 });
 });
 
-test("a watch that is open goes on when history is forgotten, a later one from there has expired", async () => {
+it("a watch that is open goes on when history is forgotten, a later one from there has expired", async () => {
   const { clock, api, received } = open();
   const { resourceVersion } = await api.list(configMaps, eachCall);
   await clock.advance(1);
@@ -69,7 +69,7 @@ test("a watch that is open goes on when history is forgotten, a later one from t
   assert.deepEqual(later, [{ type: "ENDED", end: { reason: "expired" } }]);
 });
 
-test("a consumer that leaves early ends the watch", async () => {
+it("a consumer that leaves early ends the watch", async () => {
   const { api } = open();
   await api.create(configMap("a"), eachCall);
   const options = { resourceVersion: "", timeoutSeconds: 300, maxSilence: 400_000, ...eachCall };
@@ -79,7 +79,7 @@ test("a consumer that leaves early ends the watch", async () => {
   }
 });
 
-test("the end of the history is kept", async () => {
+it("the end of the history is kept", async () => {
   const { api } = open();
   const { resourceVersion } = await api.list(configMaps, eachCall);
   let last = await api.create({ ...configMap("busy"), data: { n: "0" } } as KubeObject, eachCall);
