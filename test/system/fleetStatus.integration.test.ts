@@ -37,7 +37,7 @@ function timeless(screen: string): string {
 describe("the command line beside real agents", () => {
   let directory: string;
   let plane: MemoryPlane;
-  let stage: LocalCluster;
+  let cluster: LocalCluster;
   const logged: LogLine[] = [];
 
   before(async () => {
@@ -46,7 +46,7 @@ describe("the command line beside real agents", () => {
     plane = await MemoryPlane.open({ rendered, directory });
     const dist = folder("../../dist");
     const onLine = (_program: string, line: LogLine): void => void logged.push(line);
-    stage = await LocalCluster.open({
+    cluster = await LocalCluster.open({
       plane,
       cores: new FakeCores(),
       namespace: "stellar",
@@ -54,12 +54,12 @@ describe("the command line beside real agents", () => {
       directory,
       onLine,
     });
-    await stage.labelNamespace();
+    await cluster.labelNamespace();
     await create("validators.yaml");
   });
 
   after(async () => {
-    await stage?.close();
+    await cluster?.close();
     await plane?.close();
     await rm(directory, { recursive: true, force: true });
   });
@@ -67,12 +67,12 @@ describe("the command line beside real agents", () => {
   async function create(example: string): Promise<void> {
     const text = await readFile(folder(`../../examples/${example}`), "utf8");
     for (const document of parseAllDocuments(text))
-      await stage.api.create(document.toJS() as KubeObject, { signal: stage.signal });
+      await cluster.api.create(document.toJS() as KubeObject, { signal: cluster.signal });
   }
 
   /** Returns the command's output and exit code. */
   async function status(...args: readonly string[]): Promise<{ code: number; output: string }> {
-    const env = { ...process.env, KUBECONFIG: stage.plane.kubeconfig };
+    const env = { ...process.env, KUBECONFIG: cluster.plane.kubeconfig };
     const command = [folder("../../dist/cli.js"), "status", ...args];
     return new Promise((resolve) => {
       execFile(process.execPath, command, { env, timeout: longPatience }, (error, stdout) =>
@@ -93,13 +93,13 @@ describe("the command line beside real agents", () => {
     assert.equal(output.match(/\(leads\)/g)?.length, 1);
     const page = await readFile(folder("../../docs/cli.md"), "utf8");
     const [, sample = ""] = /```text\nwebhook {2}[^\n]*\n(.*?)```/s.exec(page) ?? [];
-    // A stage's webhook has one replica, so its line differs from the sample.
+    // A LocalCluster's webhook has one replica, so its line differs from the sample.
     const [, below = ""] = /^webhook {2}[^\n]*\n(.*)/ms.exec(output) ?? [];
     assert.equal(timeless(below), timeless(sample), "what docs/cli.md shows of such a fleet");
   });
 
   it("shows it live in a page, until Ctrl-C", async () => {
-    const env = { ...process.env, KUBECONFIG: stage.plane.kubeconfig };
+    const env = { ...process.env, KUBECONFIG: cluster.plane.kubeconfig };
     const command = [folder("../../dist/cli.js"), "dashboard", "--no-open"];
     const dashboard = spawn(process.execPath, command, { env, stdio: ["ignore", "pipe", "inherit"] });
     const exited = once(dashboard, "exit");
@@ -130,7 +130,7 @@ describe("the command line beside real agents", () => {
   it("is shown by the commands that the demo prints", async () => {
     const tools = await findBinaries(process.env);
     const env = { ...process.env, PATH: `${tools ?? ""}${delimiter}${process.env["PATH"] ?? ""}` };
-    const [setUp = "", ...commands] = sampleCommands(stage, folder("../../dist/cli.js"));
+    const [setUp = "", ...commands] = sampleCommands(cluster, folder("../../dist/cli.js"));
     for (const command of commands) {
       if (command.endsWith("dashboard") || (tools === undefined && command.startsWith("kubectl"))) continue;
       // The patch has no effect: later tests need all validators.
@@ -141,7 +141,7 @@ describe("the command line beside real agents", () => {
   });
 
   it("fails, and says what is wrong, when an agent has gone", async () => {
-    const { process: agent } = stage.agent("beta-0");
+    const { process: agent } = cluster.agent("beta-0");
     agent.kill("SIGKILL");
     await agent.exited;
     const { code, output } = await status();
@@ -167,7 +167,7 @@ describe("the command line beside real agents", () => {
     assert.equal(shown.length, 20);
     await create("fourth-validator.yaml");
     const leader = await eventually("a leader has connected its Core to the fourth", patience, async () => {
-      const { process: agent } = (await stage.leader()) ?? {};
+      const { process: agent } = (await cluster.leader()) ?? {};
       const isConnected = agent?.lines.some(({ msg }) => msg === "Core is connected to all 3 planned peers");
       return isConnected && agent?.logged("leader.acquired").length ? agent : undefined;
     });

@@ -24,7 +24,7 @@ interface AgentStatus {
 
 describe("the main job on a real kube-apiserver", { skip: control.skip }, () => {
   let directory: string;
-  let stage: LocalCluster<LocalFakeCore>;
+  let cluster: LocalCluster<LocalFakeCore>;
   const output: string[] = [];
 
   before(async () => {
@@ -37,7 +37,7 @@ describe("the main job on a real kube-apiserver", { skip: control.skip }, () => 
       values: [`namespaceSelector.test-run=${control.prefix}`],
       close: control.close,
     });
-    stage = await LocalCluster.open({
+    cluster = await LocalCluster.open({
       plane,
       cores: new FakeCores(),
       namespace: `${control.prefix}-validators`,
@@ -48,24 +48,24 @@ describe("the main job on a real kube-apiserver", { skip: control.skip }, () => 
   });
 
   after(async () => {
-    await stage?.close();
+    await cluster?.close();
     await rm(directory, { recursive: true, force: true });
   });
 
   const status = async (pod: string): Promise<AgentStatus> =>
-    (await stage.agent(pod).status()) as unknown as AgentStatus;
+    (await cluster.agent(pod).status()) as unknown as AgentStatus;
 
   it("holds in every step, from the label to the killed leader", async () => {
     const report = new Report({ write: (text) => output.push(text) });
-    await runSteps(stage, report, folder("../../examples"));
+    await runSteps(cluster, report, folder("../../examples"));
     const failed = report.results.filter(({ passed }) => !passed).map(({ step }) => step);
     assert.deepEqual(failed, [], output.join(""));
   });
 
   it("has its document written by an agent that the API server knows as the Lease's pod", async () => {
-    const { metadata } = await stage.configMap();
+    const { metadata } = await cluster.configMap();
     const holder = metadata.annotations?.[annotations.holder] ?? "";
-    const agent = [...stage.kubelet.agents.values()].find(({ pod }) =>
+    const agent = [...cluster.kubelet.agents.values()].find(({ pod }) =>
       holder.endsWith(pod.metadata.uid ?? "?"),
     );
     assert.ok(agent, `${holder} is no pod here`);
@@ -79,7 +79,7 @@ describe("the main job on a real kube-apiserver", { skip: control.skip }, () => 
   });
 
   it("refuses an agent's token everything that agents do not need", async () => {
-    const account = `system:serviceaccount:${stage.namespace}:default`;
+    const account = `system:serviceaccount:${cluster.namespace}:default`;
     const may = async (verb: string, group: string, resource: string, namespace: string, name?: string) => {
       const resourceAttributes = { verb, group, resource, namespace, name };
       const review = {
@@ -96,17 +96,17 @@ describe("the main job on a real kube-apiserver", { skip: control.skip }, () => 
       true,
     );
     assert.equal(await may("get", "", "secrets", "stellar-system"), false);
-    assert.equal(await may("list", "", "pods", stage.namespace), false);
+    assert.equal(await may("list", "", "pods", cluster.namespace), false);
     assert.equal(await may("patch", "", "configmaps", "stellar-system", "another"), false);
   });
 
   it("keeps the last good list when the API is away and the mounted file is cut short", async () => {
-    const agent = stage.agent("alpha-0");
+    const agent = cluster.agent("alpha-0");
     const good = await status("alpha-0");
     const before = good.apply.peers.length;
     assert.ok(before > 0, "alpha-0 has peers");
-    const data = (await stage.configMap(stage.namespace)).data ?? {};
-    for (const line of stage.agentLines()) line.cut();
+    const data = (await cluster.configMap(cluster.namespace)).data ?? {};
+    for (const line of cluster.agentLines()) line.cut();
     try {
       await agent.mount.write({
         ...data,
@@ -125,7 +125,7 @@ describe("the main job on a real kube-apiserver", { skip: control.skip }, () => 
       assert.match(metrics, /stellar_peer_agent_lists_rejected_total\{reason="[a-z-]+"[^}]*\} [1-9]/);
       assert.equal((await status("alpha-0")).apply.peers.length, before);
     } finally {
-      for (const line of stage.agentLines()) line.mend();
+      for (const line of cluster.agentLines()) line.mend();
       await agent.mount.write(data);
     }
   });
@@ -133,32 +133,32 @@ describe("the main job on a real kube-apiserver", { skip: control.skip }, () => 
   it("gets a leader and the right list if a pod wins the Lease just before it is deleted", async () => {
     const report = new Report({ write: () => undefined });
     await eventually("all four agents follow one leader", longPatience, async () => {
-      const statuses = await Promise.all(stage.agents().map(({ name }) => status(name)));
+      const statuses = await Promise.all(cluster.agents().map(({ name }) => status(name)));
       return statuses.length === 4 && statuses.every(({ leadership }) => leadership.role !== "unknown");
     });
-    const leader = await eventually("an agent leads", longPatience, () => stage.leader());
+    const leader = await eventually("an agent leads", longPatience, () => cluster.leader());
     await handOver(
-      { stage, report },
+      { cluster, report },
       () => undefined,
       async (follower) => {
-        const rivals = stage.agents().filter((agent) => agent !== leader && agent !== follower);
-        for (const { name } of rivals) stage.lines.get(name)?.hang();
+        const rivals = cluster.agents().filter((agent) => agent !== leader && agent !== follower);
+        for (const { name } of rivals) cluster.lines.get(name)?.hang();
         try {
           await eventually(
             "the follower wins",
             longPatience,
-            async () => (await stage.leader()) === follower,
+            async () => (await cluster.leader()) === follower,
           );
         } finally {
-          for (const { name } of rivals) stage.lines.get(name)?.mend();
+          for (const { name } of rivals) cluster.lines.get(name)?.mend();
         }
       },
     );
   });
 
   it("asks a Core that is not healthy for no reload, and one that became healthy and lacks a peer", async () => {
-    await stage.core("gamma-0").stop();
-    const core = stage.core("alpha-0");
+    await cluster.core("gamma-0").stop();
+    const core = cluster.core("alpha-0");
     await core.stop();
     core.model.script = { state: "Catching up" };
     const before = core.model.requests.length;

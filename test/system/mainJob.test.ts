@@ -16,16 +16,16 @@ it("the built webhook and agents do the main job, from the label to the killed l
   const directory = await mkdtemp(join(tmpdir(), "main-job-"));
   const plane = await MemoryPlane.open({ rendered: path("../charts/golden/default.yaml"), directory });
   const place = { namespace: "stellar", dist: path("../../dist"), directory };
-  const stage = await LocalCluster.open({ plane, cores: new FakeCores(), ...place });
+  const cluster = await LocalCluster.open({ plane, cores: new FakeCores(), ...place });
   try {
     const output: string[] = [];
     const report = new Report({ write: (text) => output.push(text) });
-    await runSteps(stage, report, path("../../examples"));
+    await runSteps(cluster, report, path("../../examples"));
     const failed = report.results.filter(({ passed }) => !passed).map(({ step }) => step);
     assert.deepEqual(failed, [], output.join(""));
     assert.ok(report.results.length > 0);
   } finally {
-    await stage.close();
+    await cluster.close();
     await plane.close();
     await rm(directory, { recursive: true, force: true });
   }

@@ -29,10 +29,10 @@ export class LinkedLocalCluster extends LocalCluster {
 
   /** Starts it with an enabled namespace. */
   static async begin(options: Omit<LinkedLocalClusterOptions, "way">): Promise<LinkedLocalCluster> {
-    const stage = new LinkedLocalCluster({ ...options, way: await TcpProxy.open(options.plane.url) });
-    await stage.start();
-    await stage.labelNamespace();
-    return stage;
+    const cluster = new LinkedLocalCluster({ ...options, way: await TcpProxy.open(options.plane.url) });
+    await cluster.start();
+    await cluster.labelNamespace();
+    return cluster;
   }
 
   /** `address` must be reachable from outside the cluster. */

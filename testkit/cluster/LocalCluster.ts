@@ -90,9 +90,9 @@ export class LocalCluster<Core extends LocalCore = LocalCore> {
 
   /** Installs the chart, starts the webhook, and resolves once it can be called. */
   static async open<Core extends LocalCore>(options: LocalClusterOptions<Core>): Promise<LocalCluster<Core>> {
-    const stage = new LocalCluster(options);
-    await stage.start();
-    return stage;
+    const cluster = new LocalCluster(options);
+    await cluster.start();
+    return cluster;
   }
 
   protected async start(): Promise<void> {
@@ -267,7 +267,7 @@ export class LocalCluster<Core extends LocalCore = LocalCore> {
     return done;
   }
 
-  /** Shows the API server this stage's processes as pods, and its webhook as the Service and the Deployment. */
+  /** Shows the API server the local processes as pods, and its webhook as the Service and the Deployment. */
   async #joinNode(local: LocalNode, webhookPort: number, replicas: number): Promise<void> {
     local.services.set(`${deployment.namespace}/${deployment.name}`, webhookPort);
     local.pods = () => this.#localPods();

@@ -6,13 +6,13 @@ import { InstalledChart } from "../cluster/InstalledChart.ts";
 import type { ControlPlane } from "../api/control-plane/useControlPlane.ts";
 import { eventually } from "../time/eventually.ts";
 import { RunningAgent } from "./RunningAgent.ts";
-import { ValidatorFleet } from "../cluster/ValidatorFleet.ts";
+import { NumberedValidators } from "../cluster/NumberedValidators.ts";
 
 /** The chart, validators, and whole agents with the rights and tokens of pods, on a real API server. */
 export class AgentsOnServer {
   readonly admin: HttpKubeApi;
   readonly chart: InstalledChart;
-  readonly fleet: ValidatorFleet;
+  readonly fleet: NumberedValidators;
   readonly agents: RunningAgent[] = [];
   readonly #control: ControlPlane;
   #made = 0;
@@ -21,7 +21,7 @@ export class AgentsOnServer {
     this.#control = control;
     this.admin = admin;
     this.chart = chart;
-    this.fleet = new ValidatorFleet(admin, chart.validators);
+    this.fleet = new NumberedValidators(admin, chart.validators);
   }
 
   /** Installs the chart, and creates an empty list and a free Lease as the provisioner does. */

@@ -135,7 +135,7 @@ async function play(report: Report, options: Options): Promise<number> {
   const interrupted = interruption();
   const directory = await mkdtemp(join(tmpdir(), "stellar-peer-demo-"));
   let plane: Plane | undefined;
-  let stage: LocalCluster | undefined;
+  let cluster: LocalCluster | undefined;
   let linked: readonly LinkedLocalCluster[] = [];
   let passed: boolean | undefined;
   const runClusters = async (count: number): Promise<void> => {
@@ -160,14 +160,14 @@ async function play(report: Report, options: Options): Promise<number> {
     plane = await openPlane(options, directory, report);
     const cores = await openCores(options, directory);
     const place = { namespace: "stellar", dist: folder("../../dist"), directory };
-    stage = await report.during("until the webhook is ready", LocalCluster.open({ plane, cores, ...place }));
-    await runSteps(stage, report, folder("../../examples"));
-    await runRolloutStep(stage, report, folder("../../dist/cli.js"));
-    if (options.faults) await runFaults(stage, report);
+    cluster = await report.during("until the webhook is ready", LocalCluster.open({ plane, cores, ...place }));
+    await runSteps(cluster, report, folder("../../examples"));
+    await runRolloutStep(cluster, report, folder("../../dist/cli.js"));
+    if (options.faults) await runFaults(cluster, report);
     passed = report.summarize();
     if (!options.keep) return;
     report.say("\nEverything goes on running. In another terminal:\n");
-    for (const command of sampleCommands(stage, folder("../../dist/cli.js"))) report.command(command);
+    for (const command of sampleCommands(cluster, folder("../../dist/cli.js"))) report.command(command);
     report.say(`\nLogs of all programs are in ${directory}`);
     report.say("Ctrl-C ends everything and cleans up.");
     await interrupted;
@@ -179,7 +179,7 @@ async function play(report: Report, options: Options): Promise<number> {
     throw error;
   } finally {
     await Promise.all(linked.map((each) => each.close()));
-    await stage?.close();
+    await cluster?.close();
     await plane?.close();
     if (passed === false) report.say(`Logs of all programs are in ${directory}`);
     else await rm(directory, { recursive: true, force: true });

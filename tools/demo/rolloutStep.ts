@@ -7,35 +7,35 @@ import type { LocalCluster } from "../../testkit/cluster/LocalCluster.ts";
 import type { Report } from "./Report.ts";
 
 /** Gives the webhook's Deployment another image for agents and replaces its replicas, as `helm upgrade` does. */
-async function changeAgentImage(stage: LocalCluster): Promise<void> {
+async function changeAgentImage(cluster: LocalCluster): Promise<void> {
   const reference = {
     apiVersion: "apps/v1",
     kind: "Deployment",
     namespace: names.namespace,
     name: names.manager,
   };
-  const { spec } = await stage.api.get<Deployment>(reference, stage);
+  const { spec } = await cluster.api.get<Deployment>(reference, cluster);
   const variables = spec?.template.spec?.containers[0]?.env ?? [];
   const index = variables.findIndex(({ name }) => name === "AGENT_IMAGE");
   const path = `/spec/template/spec/containers/0/env/${index}/value`;
   const body = [{ op: "replace", path, value: "registry.example/stellar-peer-discovery/agent:next" }];
-  await stage.api.patch(reference, { type: "json", body }, stage);
-  for (const [pod, { process }] of stage.webhooks) {
+  await cluster.api.patch(reference, { type: "json", body }, cluster);
+  for (const [pod, { process }] of cluster.webhooks) {
     await process.stop();
     const old = { apiVersion: "v1", kind: "Pod", namespace: names.namespace, name: pod };
-    await stage.api.delete(old, { signal: stage.signal, gracePeriodSeconds: 0 });
-    await stage.startWebhook(pod);
-    await eventually("the webhook is ready", longPatience, () => stage.webhooks.get(pod)?.ready());
+    await cluster.api.delete(old, { signal: cluster.signal, gracePeriodSeconds: 0 });
+    await cluster.startWebhook(pod);
+    await eventually("the webhook is ready", longPatience, () => cluster.webhooks.get(pod)?.ready());
   }
 }
 
 /** Upgrades one agent in place with the built command. A real API server can't reach agents on this machine. */
-export async function runRolloutStep(stage: LocalCluster, report: Report, cli: string): Promise<void> {
-  const { plane } = stage;
+export async function runRolloutStep(cluster: LocalCluster, report: Report, cli: string): Promise<void> {
+  const { plane } = cluster;
   if (!plane.node) return;
   await report.step("Upgrade an agent while its Core runs on", async (say) => {
-    const pods = stage.agents().map(({ name }) => name);
-    await changeAgentImage(stage);
+    const pods = cluster.agents().map(({ name }) => name);
+    await changeAgentImage(cluster);
     const args = ["rollout", "--yes", "-l", "app.kubernetes.io/instance=alpha"];
     say(`kubectl stellar-peers ${args.join(" ")}`);
     const start = performance.now();
@@ -50,8 +50,8 @@ export async function runRolloutStep(stage: LocalCluster, report: Report, cli: s
     const output = await report.during("until the new agent is as well as the old one", command);
     for (const line of output.trim().split("\n").slice(-2)) say(line);
     assert.match(output, /Done: 1 upgraded in place, 0 restarted/);
-    assert.ok(await stage.meshed(pods), "a connection was lost");
-    say(await stage.connections(pods));
+    assert.ok(await cluster.meshed(pods), "a connection was lost");
+    say(await cluster.connections(pods));
     return performance.now() - start;
   });
 }

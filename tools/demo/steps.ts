@@ -20,16 +20,16 @@ const cutFor = 20_000;
 
 type Say = (line: string) => void;
 
-async function createFrom(stage: LocalCluster, examples: string, file: string): Promise<readonly string[]> {
+async function createFrom(cluster: LocalCluster, examples: string, file: string): Promise<readonly string[]> {
   const documents = parseAllDocuments(await readFile(join(examples, file), "utf8"));
   const created: string[] = [];
   for (const document of documents) {
     const object = document.toJS() as KubeObject;
-    await stage.api.create(
-      { ...object, metadata: { ...object.metadata, namespace: stage.namespace } },
-      { signal: stage.signal },
+    await cluster.api.create(
+      { ...object, metadata: { ...object.metadata, namespace: cluster.namespace } },
+      { signal: cluster.signal },
     );
-    created.push(`${object.kind} ${stage.namespace}/${object.metadata.name}`);
+    created.push(`${object.kind} ${cluster.namespace}/${object.metadata.name}`);
   }
   return created;
 }
@@ -39,20 +39,20 @@ function stopwatch(): () => number {
   return () => performance.now() - start;
 }
 
-/** The stage that the steps run on, and the report that shows their progress. */
+/** The cluster that the steps run on, and the report that shows their progress. */
 interface Play {
-  readonly stage: LocalCluster;
+  readonly cluster: LocalCluster;
   readonly report: Report;
 }
 
 /** Waits until the published list has exactly these pods, and returns its revision. */
 async function published(
-  { stage, report }: Play,
+  { cluster, report }: Play,
   pods: readonly string[],
   within = patience,
 ): Promise<string> {
   return report.until(`the list has ${pods.join(", ")}`, within, async () => {
-    const { data } = await stage.configMap();
+    const { data } = await cluster.configMap();
     const peers = JSON.parse(data?.["peers.json"] ?? "[]") as { readonly pod?: string }[];
     const listed = peers
       .map(({ pod = "" }) => pod)
@@ -62,18 +62,18 @@ async function published(
   });
 }
 
-async function meshed({ stage, report }: Play, pods: readonly string[], say: Say): Promise<void> {
-  await report.until("each Core is connected to all others", longPatience, () => stage.meshed(pods));
-  say(await stage.connections(pods));
+async function meshed({ cluster, report }: Play, pods: readonly string[], say: Say): Promise<void> {
+  await report.until("each Core is connected to all others", longPatience, () => cluster.meshed(pods));
+  say(await cluster.connections(pods));
 }
 
-async function currentLeader({ stage, report }: Play): Promise<RunningAgent> {
-  return report.until("an agent leads", longPatience, () => stage.leader());
+async function currentLeader({ cluster, report }: Play): Promise<RunningAgent> {
+  return report.until("an agent leads", longPatience, () => cluster.leader());
 }
 
-async function leaderOtherThan({ stage, report }: Play, ...gone: readonly string[]): Promise<string> {
+async function leaderOtherThan({ cluster, report }: Play, ...gone: readonly string[]): Promise<string> {
   const leader = await report.until("another agent leads", longPatience, async () => {
-    const current = await stage.leader();
+    const current = await cluster.leader();
     return current && !gone.includes(current.name) ? current : undefined;
   });
   return leader.name;
@@ -85,30 +85,30 @@ async function chooseFollower(play: Play): Promise<string> {
   return ["gamma", "delta", "beta"].find((name) => `${name}-0` !== leader.name) ?? "";
 }
 
-async function showInjection({ stage, report }: Play, say: Say): Promise<void> {
+async function showInjection({ cluster, report }: Play, say: Say): Promise<void> {
   for (const name of three) {
-    const reference = { apiVersion: "v1", kind: "Pod", namespace: stage.namespace, name };
+    const reference = { apiVersion: "v1", kind: "Pod", namespace: cluster.namespace, name };
     const pod = await report.until(`the operator has made ${name}`, longPatience, () =>
-      stage.api.get<Pod>(reference, { signal: stage.signal }).catch(() => undefined),
+      cluster.api.get<Pod>(reference, { signal: cluster.signal }).catch(() => undefined),
     );
     assert.equal(pod.metadata.labels?.[labels.injected], "true", `${name} was not injected`);
     if (name !== three[0]) continue;
     const containers = pod.spec.containers.map((container) => container.name).join(", ");
     say(`pod ${name}: containers ${containers}; label ${labels.injected}=true`);
-    const by = stage.plane.injection === "policy" ? "the API server, by a policy of" : "webhook";
+    const by = cluster.plane.injection === "policy" ? "the API server, by a policy of" : "webhook";
     say(`injected by ${by} version ${pod.metadata.annotations?.[annotations.injectedVersion] ?? "?"}`);
   }
 }
 
 async function showElection(play: Play, say: Say): Promise<void> {
-  const { stage } = play;
+  const { cluster } = play;
   const leader = await currentLeader(play);
-  const { spec } = await stage.lease();
+  const { spec } = await cluster.lease();
   say(
     `${leader.name} holds the Lease ${names.namespace}/${names.lease}, epoch ${spec.leaseTransitions ?? 0}`,
   );
   const revision = await published(play, three, longPatience);
-  const { data } = await stage.configMap();
+  const { data } = await cluster.configMap();
   say(
     `ConfigMap ${names.namespace}/${names.configMap}: revision ${revision}, peer_count ${data?.["peer_count"]}`,
   );
@@ -138,15 +138,15 @@ export async function handOver(
   say: Say,
   beforeSuspension?: (follower: RunningAgent) => Promise<void>,
 ): Promise<number> {
-  const { stage } = play;
+  const { cluster } = play;
   const leader = await currentLeader(play);
   const suspended = await chooseFollower(play);
-  const follower = stage.agent(`${suspended}-0`);
+  const follower = cluster.agent(`${suspended}-0`);
   const rest = four.filter((pod) => pod !== follower.name);
   const time = stopwatch();
   leader.process.kill("SIGTERM");
   await beforeSuspension?.(follower);
-  await stage.suspend(suspended, true);
+  await cluster.suspend(suspended, true);
   const revision = await published(play, rest, longPatience);
   const took = time();
   const exit = await leader.process.exited;
@@ -154,16 +154,16 @@ export async function handOver(
   say(`${leader.name} ended with code ${exit.code}; ${next} leads, and ${revision} is without ${suspended}`);
   assertEndedWell(leader);
   leader.restart();
-  await stage.suspend(suspended, false);
+  await cluster.suspend(suspended, false);
   say(`${suspended} is resumed; published as revision ${await published(play, four)}`);
   await meshed(play, four, say);
   return took;
 }
 
 /** Checks in each Core's request log that it received config-reload only while healthy. */
-function assertReloadsWereHealthy(stage: LocalCluster, say: Say): void {
+function assertReloadsWereHealthy(cluster: LocalCluster, say: Say): void {
   let reloads = 0;
-  for (const [pod, core] of stage.cores) {
+  for (const [pod, core] of cluster.cores) {
     for (const request of core.requests.filter(({ target }) => target.includes("config-reload"))) {
       reloads += 1;
       assert.ok(wasHealthy(request), `${pod} was asked to reload while ${request.state}`);
@@ -179,24 +179,24 @@ function assertReloadsWereHealthy(stage: LocalCluster, say: Say): void {
 }
 
 /** Runs the steps of the main use case in order. A failed step does not stop later steps. */
-export async function runSteps(stage: LocalCluster, report: Report, examples: string): Promise<void> {
-  const play = { stage, report };
+export async function runSteps(cluster: LocalCluster, report: Report, examples: string): Promise<void> {
+  const play = { cluster, report };
   let suspended = "gamma";
   await report.step("Label a namespace", async (say) => {
-    await report.during("until new pods there get an agent", stage.labelNamespace());
+    await report.during("until new pods there get an agent", cluster.labelNamespace());
     const time = stopwatch();
     await report.until("the provisioner has copied the ConfigMap", longPatience, () =>
-      stage.configMap(stage.namespace).then(
+      cluster.configMap(cluster.namespace).then(
         () => true,
         () => false,
       ),
     );
-    say(`namespace ${stage.namespace} is labeled; its copy of the ConfigMap is there`);
+    say(`namespace ${cluster.namespace} is labeled; its copy of the ConfigMap is there`);
     return time();
   });
   await report.step("Create three validators", async (say) => {
     const time = stopwatch();
-    for (const created of await createFrom(stage, examples, "validators.yaml")) say(created);
+    for (const created of await createFrom(cluster, examples, "validators.yaml")) say(created);
     await showInjection(play, say);
     return time();
   });
@@ -212,7 +212,7 @@ export async function runSteps(stage: LocalCluster, report: Report, examples: st
   });
   await report.step("Add a fourth validator", async (say) => {
     const time = stopwatch();
-    for (const created of await createFrom(stage, examples, "fourth-validator.yaml")) say(created);
+    for (const created of await createFrom(cluster, examples, "fourth-validator.yaml")) say(created);
     say(`published as revision ${await published(play, four)} after ${time().toFixed(0)} ms`);
     await meshed(play, four, say);
     return time();
@@ -220,7 +220,7 @@ export async function runSteps(stage: LocalCluster, report: Report, examples: st
   await report.step("Suspend one that does not lead", async (say) => {
     suspended = await chooseFollower(play);
     const time = stopwatch();
-    await stage.suspend(suspended, true);
+    await cluster.suspend(suspended, true);
     const rest = four.filter((pod) => pod !== `${suspended}-0`);
     const revision = await published(play, rest);
     say(`${suspended} is suspended; published as revision ${revision} after ${time().toFixed(0)} ms`);
@@ -232,7 +232,7 @@ export async function runSteps(stage: LocalCluster, report: Report, examples: st
     leader.process.kill("SIGKILL");
     await leader.process.exited;
     const time = stopwatch();
-    await stage.suspend(suspended, false);
+    await cluster.suspend(suspended, false);
     const revision = await published(play, four, longPatience);
     const took = time();
     say(`${leader.name} was killed; ${await leaderOtherThan(play, leader.name)} published ${revision}`);
@@ -242,37 +242,37 @@ export async function runSteps(stage: LocalCluster, report: Report, examples: st
   });
   await report.step("End the leader (SIGTERM), suspend another, resume it", (say) => handOver(play, say));
   await report.step(`Cut the API off for ${cutFor / 1000} s, restarting a Core meanwhile`, async (say) => {
-    const before = (await stage.configMap()).data?.["peers.json"];
-    for (const line of stage.agentLines()) line.cut();
-    const core = stage.core("beta-0");
+    const before = (await cluster.configMap()).data?.["peers.json"];
+    for (const line of cluster.agentLines()) line.cut();
+    const core = cluster.core("beta-0");
     await core.stop();
     await core.start();
-    await report.during("while the API is away", systemClock.sleep(cutFor, stage.signal));
+    await report.during("while the API is away", systemClock.sleep(cutFor, cluster.signal));
     try {
       await meshed(play, four, (connections) => say(`while it was away: ${connections}`));
     } finally {
-      for (const line of stage.agentLines()) line.mend();
+      for (const line of cluster.agentLines()) line.mend();
     }
     const time = stopwatch();
     const leader = await report.until("an agent leads again", longPatience, async () => {
-      const agent = await stage.leader();
+      const agent = await cluster.leader();
       return agent &&
         ((await agent.status()) as { leadership?: { role?: string } }).leadership?.role === "leading"
         ? agent
         : undefined;
     });
-    assert.equal((await stage.configMap()).data?.["peers.json"], before, "the list changed");
+    assert.equal((await cluster.configMap()).data?.["peers.json"], before, "the list changed");
     say(`the list is unchanged; ${leader.name} leads again`);
     return time();
   });
   await report.step("What Cores were asked", (say) => {
-    assertReloadsWereHealthy(stage, say);
+    assertReloadsWereHealthy(cluster, say);
     return Promise.resolve(undefined);
   });
 }
 
-async function listed(stage: LocalCluster): Promise<number> {
-  const { data } = await stage.configMap();
+async function listed(cluster: LocalCluster): Promise<number> {
+  const { data } = await cluster.configMap();
   try {
     return (JSON.parse(data?.["peers.json"] ?? "") as unknown[]).length;
   } catch {
@@ -281,27 +281,27 @@ async function listed(stage: LocalCluster): Promise<number> {
 }
 
 /** The steps that are too slow for the default demo: `npm run demo -- --faults`. */
-export async function runFaults(stage: LocalCluster, report: Report): Promise<void> {
+export async function runFaults(cluster: LocalCluster, report: Report): Promise<void> {
   await report.step("Break the list by hand, twice", async (say) => {
     for (const time of ["first", "second"]) {
       const body = { data: { "peers.json": "no list" } };
-      await stage.api.patch(peersObjects.configMap, { type: "merge", body }, { signal: stage.signal });
+      await cluster.api.patch(peersObjects.configMap, { type: "merge", body }, { signal: cluster.signal });
       const start = performance.now();
       await report.until(
         "the leader restores it",
         longPatience,
-        async () => (await listed(stage)) === four.length,
+        async () => (await listed(cluster)) === four.length,
       );
       say(`restored ${((performance.now() - start) / 1000).toFixed(1)} s after the ${time} time`);
     }
     return undefined;
   });
   await report.step("Suspend three of four at once", async (say) => {
-    await Promise.all(["beta", "delta", "gamma"].map((name) => stage.suspend(name, true)));
-    await report.until("a second check agrees", longPatience, async () => (await listed(stage)) === 1);
+    await Promise.all(["beta", "delta", "gamma"].map((name) => cluster.suspend(name, true)));
+    await report.until("a second check agrees", longPatience, async () => (await listed(cluster)) === 1);
     say("published after the second check");
-    await Promise.all(["beta", "delta", "gamma"].map((name) => stage.suspend(name, false)));
-    await meshed({ stage, report }, four, say);
+    await Promise.all(["beta", "delta", "gamma"].map((name) => cluster.suspend(name, false)));
+    await meshed({ cluster, report }, four, say);
     return undefined;
   });
 }

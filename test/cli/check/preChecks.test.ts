@@ -7,7 +7,7 @@ import { annotations, labels } from "../../../lib/contract/names.ts";
 import { ApiError } from "../../../lib/kube/ApiError.ts";
 import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
 import { installation } from "../../../testkit/fixtures/installation.ts";
-import { readManifests } from "../setups/Setup.ts";
+import { readManifests } from "../setups/Manifests.ts";
 
 it("check --pre finds NetworkPolicies that keep agents from the API server", async () => {
   const to = [{ podSelector: {} }];

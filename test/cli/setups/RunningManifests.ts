@@ -27,10 +27,10 @@ import { RecordedLog } from "../../../testkit/programs/RecordedLog.ts";
 import { slicesOfService } from "../../../testkit/cluster/slicesOfService.ts";
 import { SeededRandom } from "../../../testkit/time/SeededRandom.ts";
 import { patchPod } from "../../lib/inject/patchPod.ts";
-import { type CoreFacts, podsOf, type Setup } from "./Setup.ts";
+import { type CoreFacts, podsOf, type Manifests } from "./Manifests.ts";
 
 /** An API server with the chart installed. */
-export interface Site {
+export interface InstalledServer {
   readonly clock: Clock;
   /** An administrator's access. */
   readonly api: KubeApi;
@@ -50,13 +50,13 @@ const noFiles = { read: () => Promise.resolve(undefined), watch: () => ({ close:
  * finds no validator. In that case, only the command line shows the problem.
  */
 export class RunningManifests {
-  readonly #site: Site;
+  readonly #server: InstalledServer;
   #created = 0;
   #settings: WebhookSettings;
   /** The ways to the agents that fail, and how. */
   readonly closed: { proxy?: ApiError; portForward?: ApiError } = {};
-  readonly network = new FakeNetwork({ quorum: () => this.#setup?.quorum ?? 0 });
-  #setup: Setup | undefined;
+  readonly network = new FakeNetwork({ quorum: () => this.#manifests?.quorum ?? 0 });
+  #manifests: Manifests | undefined;
   readonly #agentEndings = new Map<string, AbortController>();
   readonly #cores = new Map<string, CoreModel>();
   readonly #httpPorts = new Map<CoreModel, number>();
@@ -68,16 +68,16 @@ export class RunningManifests {
   #provisioner: Provisioner | undefined;
   readonly #loops: Promise<unknown>[] = [];
 
-  constructor(site: Site) {
-    this.#site = site;
-    this.#settings = parseWebhookSettings(site.environment, site.version);
+  constructor(server: InstalledServer) {
+    this.#server = server;
+    this.#settings = parseWebhookSettings(server.environment, server.version);
   }
 
   /** Applies the manifests and starts the provisioner and the Cores. */
-  async apply(setup: Setup): Promise<void> {
-    this.#setup = setup;
-    const { cores, objects } = setup;
-    const { api, clock, webhookApi } = this.#site;
+  async apply(manifests: Manifests): Promise<void> {
+    this.#manifests = manifests;
+    const { cores, objects } = manifests;
+    const { api, clock, webhookApi } = this.#server;
     const namespaces = new Map(
       objects
         .filter(({ kind }) => kind === "Namespace")
@@ -88,7 +88,7 @@ export class RunningManifests {
         await api.create(object, this.#call);
     // A cloud's controller gives a load balancer its address.
     for (const service of objects as readonly (KubeObject & { readonly status?: object })[])
-      if (service.kind === "Service" && service.status) await this.#site.setStatus(service, service.status);
+      if (service.kind === "Service" && service.status) await this.#server.setStatus(service, service.status);
     for (const pod of objects.flatMap(podsOf)) {
       const facts = cores.get(objectKey(pod));
       await this.#createPod(pod, namespaces.get(pod.metadata.namespace) ?? {}, facts);
@@ -126,7 +126,7 @@ export class RunningManifests {
   /** Reports the states of a pod's containers, as its kubelet does. */
   async setContainers(key: string, containerStatuses: readonly object[]): Promise<void> {
     const pod = this.#pods.find((one) => objectKey(one) === key) ?? assert.fail(`no pod ${key}`);
-    await this.#site.setStatus(pod, { ...pod.status, containerStatuses });
+    await this.#server.setStatus(pod, { ...pod.status, containerStatuses });
   }
 
   /** Deletes a pod, and ends its Core and its agent. */
@@ -136,7 +136,7 @@ export class RunningManifests {
     this.#pods.splice(index, 1);
     this.stopAgent(key);
     this.coreOf(key).stop();
-    await this.#site.api.delete({ apiVersion: "v1", kind: "Pod", namespace, name }, this.#call);
+    await this.#server.api.delete({ apiVersion: "v1", kind: "Pod", namespace, name }, this.#call);
     await this.syncSlices();
   }
 
@@ -145,15 +145,15 @@ export class RunningManifests {
     key: string,
     changes: { settings?: object; core?: Partial<CoreFacts> } = {},
   ): Promise<void> {
-    const { cores, objects = [] } = this.#setup ?? {};
+    const { cores, objects = [] } = this.#manifests ?? {};
     const pod = objects.flatMap(podsOf).find((one) => objectKey(one) === key) ?? assert.fail(`no pod ${key}`);
     const namespace = objects.find(
       ({ kind, metadata }) => kind === "Namespace" && metadata.name === pod.metadata.namespace,
     );
     const facts = cores?.get(key);
     this.#settings = parseWebhookSettings(
-      { ...this.#site.environment, ...changes.settings },
-      this.#site.version,
+      { ...this.#server.environment, ...changes.settings },
+      this.#server.version,
     );
     this.network.remove(this.coreOf(key));
     await this.#createPod(pod, namespace?.metadata.labels ?? {}, facts && { ...facts, ...changes.core });
@@ -183,17 +183,17 @@ export class RunningManifests {
       const isReached = this.#httpPorts.get(core) === Number(new URL(settings.coreUrl).port);
       const agent = new Agent({
         settings,
-        api: await this.#site.agentApi(pod),
+        api: await this.#server.agentApi(pod),
         core: new ModelCoreApi(
           isReached ? core : this.#core(`stopped ${name}`, `192.0.2.${index + 1}:1`, "none"),
         ),
         probe: this.#probeOf(core),
         directoryAccess: noFiles,
-        clock: this.#site.clock,
+        clock: this.#server.clock,
         random: new SeededRandom(index + 1),
         log: new RecordedLog(),
-        metrics: new AgentMetrics({ version: this.#site.version, installation: names.namespace }),
-        version: this.#site.version,
+        metrics: new AgentMetrics({ version: this.#server.version, installation: names.namespace }),
+        version: this.#server.version,
         onNetwork: () => undefined,
       });
       this.#agents.set(objectKey(pod), agent);
@@ -206,7 +206,7 @@ export class RunningManifests {
 
   /** Does the work of the EndpointSlice controller once. */
   async syncSlices(): Promise<void> {
-    const { api } = this.#site;
+    const { api } = this.#server;
     const { items } = await api.list<Service>({ apiVersion: "v1", kind: "Service" }, this.#call);
     const namespaces = new Set(this.#pods.map(({ metadata }) => metadata.namespace));
     const services = items.filter(
@@ -243,7 +243,7 @@ export class RunningManifests {
   }
 
   observe(namespace?: string): Promise<StatusObservation> {
-    const { api, clock } = this.#site;
+    const { api, clock } = this.#server;
     const through =
       (way: "proxy" | "portForward"): ClusterApi["proxyPod"] =>
       async (pod, path) => {
@@ -291,7 +291,7 @@ export class RunningManifests {
     more: Partial<CoreModel["options"]> = {},
   ): CoreModel {
     return new CoreModel({
-      clock: this.#site.clock,
+      clock: this.#server.clock,
       network: this.network,
       name,
       address,
@@ -305,7 +305,7 @@ export class RunningManifests {
     own: Readonly<Record<string, string>>,
     facts: CoreFacts | undefined,
   ): Promise<void> {
-    const { api, setStatus } = this.#site;
+    const { api, setStatus } = this.#server;
     const namespace = { name: pod.metadata.namespace ?? "", labels: own };
     const decision = planInjection(pod, {
       settings: this.#settings.injection,
@@ -330,7 +330,7 @@ export class RunningManifests {
     this.#cores.set(objectKey(pod), core);
     this.#httpPorts.set(core, httpPort);
     core.start();
-    if (this.#setup?.quorum !== undefined) return;
+    if (this.#manifests?.quorum !== undefined) return;
     const outside = this.#core(`outside-${host}`, `198.51.100.${host}:11625`, passphrase);
     outside.start();
     this.network.connect(core, outside.options.address);

@@ -11,7 +11,7 @@ import { ApiError } from "../../../lib/kube/ApiError.ts";
 import type { ClusterPod, KubeObject } from "../../../lib/kube/KubeObject.ts";
 import { neverAborted } from "../../../testkit/api/neverAborted.ts";
 import { describeFindings, type InMemory, runInMemory } from "./runInMemory.ts";
-import { setupOf, withCores } from "./Setup.ts";
+import { manifestsOf, withCores } from "./Manifests.ts";
 
 const objects = parseAllDocuments(`
 { apiVersion: v1, kind: Namespace, metadata: { name: v, labels: { peer-discovery.stellar.org/injection: enabled } } }
@@ -32,7 +32,7 @@ spec:
 const keyOf = (pod: string): string => `G${"ABCD".charAt(Number(pod.at(-1))).repeat(55)}`;
 
 /** Four validators that need three. */
-const fleet = { ...withCores(setupOf(objects), (pod) => ({ key: keyOf(pod) })), quorum: 3 };
+const fleet = { ...withCores(manifestsOf(objects), (pod) => ({ key: keyOf(pod) })), quorum: 3 };
 
 const call = { signal: neverAborted };
 
@@ -83,34 +83,34 @@ async function closeProxy({ running }: InMemory): Promise<void> {
 
 interface Fault {
   readonly title: string;
-  readonly cause: (scene: InMemory) => unknown;
+  readonly cause: (cluster: InMemory) => unknown;
   /** The code of each problem and warning. */
   readonly codes: readonly string[];
   /** The first finding, as `detail => action`. */
   readonly first: RegExp;
   /** Does what the finding says. It takes names and values from `action`. */
-  readonly cure: (scene: InMemory, action: string) => unknown;
+  readonly cure: (cluster: InMemory, action: string) => unknown;
 }
 
 const faults: readonly Fault[] = [
   {
     title: "the network closes no ledgers",
-    cause: async (scene) => {
-      await crash(scene, "v/core-2");
-      await crash(scene, victim);
+    cause: async (cluster) => {
+      await crash(cluster, "v/core-2");
+      await crash(cluster, victim);
     },
     codes: ["network-stopped", "core-not-running", "core-not-running"],
     first:
       /^network trial has closed no ledger since [\d: -]+ UTC, 9\d s ago; .*missing: v\/core-2, v\/core-3 =>/,
-    cure: (scene) => Promise.all([recover(scene, "v/core-2"), recover(scene, victim)]),
+    cure: (cluster) => Promise.all([recover(cluster, "v/core-2"), recover(cluster, victim)]),
   },
   {
     title: "Core's container crashes",
-    cause: (scene) => crash(scene, victim),
+    cause: (cluster) => crash(cluster, victim),
     codes: ["core-not-running"],
     first:
       /^v\/core-3: container core exited with code 134 .* => kubectl -n v logs core-3 -c core --previous$/,
-    cure: (scene) => recover(scene, victim),
+    cure: (cluster) => recover(cluster, victim),
   },
   {
     title: "Core is frozen",
@@ -120,15 +120,15 @@ const faults: readonly Fault[] = [
     },
     codes: ["core-not-answering"],
     first: /^v\/core-3: it answered before, and has not since [\d: -]+ UTC/,
-    cure: (scene, action) => replace(scene, action.replace(/.*kubectl -n (\S+) delete pod (\S+)$/, "$1/$2")),
+    cure: (cluster, action) => replace(cluster, action.replace(/.*kubectl -n (\S+) delete pod (\S+)$/, "$1/$2")),
   },
   {
     title: "a Core has a wrong passphrase",
-    cause: (scene) => replace(scene, victim, { core: { passphrase: "trail" } }),
+    cause: (cluster) => replace(cluster, victim, { core: { passphrase: "trail" } }),
     codes: ["passphrase-differs"],
     first:
       /^v\/core-3: its passphrase differs from that of v\/core-0, v\/core-1, v\/core-2 => .*NETWORK_PASSPHRASE/,
-    cure: (scene) => replace(scene, victim),
+    cure: (cluster) => replace(cluster, victim),
   },
   {
     title: "the agent is killed for memory",
@@ -140,10 +140,10 @@ const faults: readonly Fault[] = [
     codes: ["agent-not-running"],
     first:
       /^v\/core-3: .*OOMKilled.* limit of 128Mi => .*--set agent\.resources\.limits\.memory=256Mi; .*--restart/,
-    cure: async (scene, action) => {
+    cure: async (cluster, action) => {
       const [, limit] = /limits\.memory=(\w+)/.exec(action) ?? [];
-      await replace(scene, victim, { settings: { AGENT_MEMORY_LIMIT: limit } });
-      const pod = await scene.api.get<ClusterPod>(
+      await replace(cluster, victim, { settings: { AGENT_MEMORY_LIMIT: limit } });
+      const pod = await cluster.api.get<ClusterPod>(
         { apiVersion: "v1", kind: "Pod", namespace: "v", name: "core-3" },
         call,
       );
@@ -176,9 +176,9 @@ const faults: readonly Fault[] = [
   },
   {
     title: "the API server can't reach the agents' port, and the user may not use port-forward",
-    cause: (scene) => {
-      scene.running.closed.portForward = new ApiError({ status: 403, reason: "Forbidden", message: "no" });
-      return closeProxy(scene);
+    cause: (cluster) => {
+      cluster.running.closed.portForward = new ApiError({ status: 403, reason: "Forbidden", message: "no" });
+      return closeProxy(cluster);
     },
     codes: Array.from({ length: 4 }, () => "agent-unreachable"),
     first: /^v\/core-0: i\/o timeout => .*firewall.* port 11627 .*pods\/portforward/,
@@ -192,9 +192,9 @@ function wrongCodes({ findings }: Status): readonly string[] {
 
 /** The status 90 s after a fault in a running fleet. */
 async function statusAfter(cause: Fault["cause"]): Promise<Status> {
-  const next = async (scene: InMemory): Promise<void> => {
-    await cause(scene);
-    await scene.clock.advance(90_000);
+  const next = async (cluster: InMemory): Promise<void> => {
+    await cause(cluster);
+    await cluster.clock.advance(90_000);
   };
   return (await runInMemory(fleet, { next })).status;
 }
@@ -202,10 +202,10 @@ async function statusAfter(cause: Fault["cause"]): Promise<Status> {
 describe("status names the cause first and once, and its advice cures it", () => {
   for (const { title, cause, codes, first, cure } of faults)
     it(`if ${title}`, async () => {
-      const next = async (scene: InMemory): Promise<void> => {
-        const { clock, running } = scene;
+      const next = async (cluster: InMemory): Promise<void> => {
+        const { clock, running } = cluster;
         assert.equal(describeFindings(await running.check()), "");
-        await cause(scene);
+        await cause(cluster);
         await clock.advance(90_000);
         const status = await running.check();
         const { action = "", detail } = status.findings[0] ?? {};
@@ -213,7 +213,7 @@ describe("status names the cause first and once, and its advice cures it", () =>
         assert.match(`${detail} => ${action}`, first);
         if (codes.includes("validator-missing")) assert.doesNotMatch(renderStatus(status), /outside quorum/);
         assert.equal(verdictCodes[status.verdict], 1);
-        await cure(scene, action);
+        await cure(cluster, action);
         await clock.advance(150_000);
       };
       const { said, status } = await runInMemory(fleet, { next });
@@ -223,7 +223,7 @@ describe("status names the cause first and once, and its advice cures it", () =>
 
 describe("the consequences of one dead validator", () => {
   it("stand under its finding, which explain also shows for its peers", async () => {
-    const status = await statusAfter((scene) => crash(scene, victim));
+    const status = await statusAfter((cluster) => crash(cluster, victim));
     assert.match(
       renderStatus(status),
       /\n {2}as a result: it is missing as a peer of 3 Cores; one more failure would stop 3 Cores\n/,
@@ -239,11 +239,11 @@ describe("the consequences of one dead validator", () => {
 
 describe("the dashboard", () => {
   it("leads with a stopped network, and shows it in the view of each Core that waits", async () => {
-    const next = async (scene: InMemory): Promise<void> => {
-      await crash(scene, "v/core-2");
-      await crash(scene, victim);
-      await scene.clock.advance(90_000);
-      const { findings, headline, networks } = planFleet(await scene.running.observe(), {
+    const next = async (cluster: InMemory): Promise<void> => {
+      await crash(cluster, "v/core-2");
+      await crash(cluster, victim);
+      await cluster.clock.advance(90_000);
+      const { findings, headline, networks } = planFleet(await cluster.running.observe(), {
         cluster: "",
         context: "",
       });

@@ -11,7 +11,7 @@ import { useControlPlane } from "../../../testkit/api/control-plane/useControlPl
 import { eventually, longPatience } from "../../../testkit/time/eventually.ts";
 import { patientCall } from "../../../testkit/api/neverAborted.ts";
 import { RunningManifests } from "./RunningManifests.ts";
-import { readManifests, setupOf } from "./Setup.ts";
+import { readManifests, manifestsOf } from "./Manifests.ts";
 
 const control = await useControlPlane(import.meta.url, { alone: "fresh" });
 
@@ -65,7 +65,7 @@ it(
     });
     const manifests = readManifests("test/cli/setups/stale-agent-settings.yaml");
     await running.apply(
-      setupOf([...manifests, { apiVersion: "v1", kind: "ServiceAccount", metadata: account }]),
+      manifestsOf([...manifests, { apiVersion: "v1", kind: "ServiceAccount", metadata: account }]),
     );
     await running.startAgents();
     const list = { apiVersion: "v1", kind: "ConfigMap", namespace, name: names.configMap };

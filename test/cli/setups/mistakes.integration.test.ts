@@ -5,7 +5,7 @@ import { parse, parseAllDocuments } from "yaml";
 import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
 import { mistakesIn, wrongSettingsOf } from "./mistakes.ts";
 import { type Outcome, runInMemory } from "./runInMemory.ts";
-import { type CoreFacts, podsOf, readManifests, setupOf, withCores } from "./Setup.ts";
+import { type CoreFacts, podsOf, readManifests, manifestsOf, withCores } from "./Manifests.ts";
 
 /** A validator of testnet that is set up correctly, so that an example with one Core has a peer to lose. */
 const partner = parseAllDocuments(`
@@ -64,7 +64,7 @@ for (const file of readdirSync(new URL("../../../examples", import.meta.url))) {
     ...own,
     ...(namespaces.has(balancer.metadata.namespace) ? [balancer] : []),
   ];
-  const working = withCores(setupOf([...partner, ...objects]), (pod) => fronts[pod] ?? {});
+  const working = withCores(manifestsOf([...partner, ...objects]), (pod) => fronts[pod] ?? {});
 
   describe(`examples/${file}`, () => {
     let expected: Outcome;
@@ -76,9 +76,9 @@ for (const file of readdirSync(new URL("../../../examples", import.meta.url))) {
       assert.equal(expected.status.verdict, "well");
     });
 
-    for (const { title, setup, cause } of [...mistakesIn(working, objects), ...wrongSettingsOf(working)])
+    for (const { title, manifests, cause } of [...mistakesIn(working, objects), ...wrongSettingsOf(working)])
       it(`still connects, or check names the cause, if ${title}`, async () => {
-        const { connections, said, status } = await runInMemory(setup);
+        const { connections, said, status } = await runInMemory(manifests);
         const job = unlabeledJob(title);
         const lost = expected.connections.filter(
           (pair) => !connections.includes(pair) && !(job && pair.includes(`/${job}-`)),

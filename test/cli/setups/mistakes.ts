@@ -1,10 +1,10 @@
 import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
-import type { Setup } from "./Setup.ts";
+import type { Manifests } from "./Manifests.ts";
 
-/** One thing removed from a working setup, or wrong in it. */
+/** One thing removed from working manifests, or wrong in them. */
 export interface Mistake {
   readonly title: string;
-  readonly setup: Setup;
+  readonly manifests: Manifests;
   /** What `check` must say if the validators no longer connect. */
   readonly cause: RegExp;
 }
@@ -58,11 +58,11 @@ function wrongValues(key: string, value: unknown): readonly unknown[] {
   return [undefined, `${value}s`, ...(key.includes("stellar") ? [otherCase] : [])];
 }
 
-/** Each mistake in these objects of a setup: every label, port, annotation and Service. */
-export function mistakesIn(setup: Setup, objects: readonly KubeObject[]): readonly Mistake[] {
-  const replaced = (object: KubeObject, by: readonly unknown[]): Setup => ({
-    ...setup,
-    objects: setup.objects.flatMap((one) => (one === object ? (by as KubeObject[]) : [one])),
+/** Each mistake in these objects of some manifests: every label, port, annotation and Service. */
+export function mistakesIn(manifests: Manifests, objects: readonly KubeObject[]): readonly Mistake[] {
+  const replaced = (object: KubeObject, by: readonly unknown[]): Manifests => ({
+    ...manifests,
+    objects: manifests.objects.flatMap((one) => (one === object ? (by as KubeObject[]) : [one])),
   });
   return objects.flatMap((object) => {
     const subject = `${object.kind} ${object.metadata.name}`;
@@ -71,13 +71,13 @@ export function mistakesIn(setup: Setup, objects: readonly KubeObject[]): readon
       if (!cause) return [];
       return wrongValues(path.at(-1) ?? "", value).map((to) => ({
         title: `${subject}: ${path.join(".")} is ${JSON.stringify(to) ?? "removed"}`,
-        setup: replaced(object, [changed(object, path, to)]),
+        manifests: replaced(object, [changed(object, path, to)]),
         cause,
       }));
     });
     const removal = {
       title: `${subject} is removed`,
-      setup: replaced(object, []),
+      manifests: replaced(object, []),
       cause: /^validator-not-listed/m,
     };
     return object.kind === "Service" ? [removal, ...fields] : fields;
@@ -94,11 +94,11 @@ const wrongSettings: readonly (readonly [variable: string, value: string, cause:
   ["AGENT_RELOAD", "off", /agent\.reload/],
 ];
 
-/** The chart's settings that don't fit the setup. */
-export function wrongSettingsOf(setup: Setup): readonly Mistake[] {
+/** The chart's settings that don't fit the manifests. */
+export function wrongSettingsOf(manifests: Manifests): readonly Mistake[] {
   return wrongSettings.map(([variable, value, cause]) => ({
     title: `${variable} is ${value}`,
-    setup: { ...setup, environment: { [variable]: value } },
+    manifests: { ...manifests, environment: { [variable]: value } },
     cause,
   }));
 }

@@ -4,10 +4,10 @@ import { renderStatus } from "../../../cli/status/renderStatus.ts";
 import { ApiError } from "../../../lib/kube/ApiError.ts";
 import { type ApiCall, InterceptedApi, type MakeCall } from "../../../testkit/api/InterceptedApi.ts";
 import { runInMemory } from "./runInMemory.ts";
-import { readManifests, type Setup, setupOf, withCores } from "./Setup.ts";
+import { readManifests, type Manifests, manifestsOf, withCores } from "./Manifests.ts";
 
-function read(name: string): Setup {
-  return setupOf(readManifests(`test/agent/discover/setups/${name}.yaml`));
+function read(name: string): Manifests {
+  return manifestsOf(readManifests(`test/agent/discover/setups/${name}.yaml`));
 }
 
 describe("a setup that once failed in silence", () => {
@@ -73,7 +73,7 @@ describe("a setup that once failed in silence", () => {
       "test/cli/fixtures/mesh-without-exclusion.yaml",
     );
     const pods = ["a", "b", "c", "d"].map((name) => ({ ...pod, metadata: { ...pod.metadata, name } }));
-    const meshed = withCores(setupOf([namespace, ...pods]), () => ({ callsFrom: "127.0.0.6:11625" }));
+    const meshed = withCores(manifestsOf([namespace, ...pods]), () => ({ callsFrom: "127.0.0.6:11625" }));
     const { said } = await runInMemory(meshed);
     assert.match(said, /^peers-share-address: meshed\/.*peers at 127.0.0.6:11625.*excludeInboundPorts/m);
   });
@@ -88,7 +88,7 @@ it("agents that have settled for their own namespace, because they may not read 
       );
     }
   }
-  const setup = setupOf(readManifests("examples/several-namespaces.yaml"));
+  const setup = manifestsOf(readManifests("examples/several-namespaces.yaml"));
   const { connections, said } = await runInMemory(setup, {
     seconds: 120,
     forAgents: (api) => new WithoutNamespaces(api),

@@ -3,13 +3,13 @@ import { describe, it } from "node:test";
 import { labels } from "../../../lib/contract/names.ts";
 import { type KubeObject, objectKey } from "../../../lib/kube/KubeObject.ts";
 import { runInMemory } from "./runInMemory.ts";
-import { readManifests, type Setup, setupOf } from "./Setup.ts";
+import { readManifests, type Manifests, manifestsOf } from "./Manifests.ts";
 
 /**
  * One validator with a read replica and both snapshot Jobs, as in Stellar-K8s (read_pool.rs, oci_snapshot.rs). A Job's
  * name has only the start of a long name, and the API server cuts `generateName` to 58 characters.
  */
-function withHelpers(name: string): Setup {
+function withHelpers(name: string): Manifests {
   const metadata = { namespace: "stellar", name };
   const spec = { nodeType: "Validator", network: "testnet" };
   const node = { apiVersion: "stellar.org/v1alpha1", kind: "StellarNode", metadata, spec };
@@ -30,7 +30,7 @@ function withHelpers(name: string): Setup {
     pod(`${`${job}-`.slice(0, 58)}x7k2p`, "crane", "OnFailure"),
   );
   const replica = pod(`${name}-read-0`, "stellar/stellar-core", "Always");
-  const { objects, cores } = setupOf([...readManifests("examples/namespace.yaml"), node, replica, ...jobs]);
+  const { objects, cores } = manifestsOf([...readManifests("examples/namespace.yaml"), node, replica, ...jobs]);
   const withoutCore = new Set(jobs.map(objectKey));
   return { objects, cores: new Map([...cores].filter(([key]) => !withoutCore.has(key))) };
 }

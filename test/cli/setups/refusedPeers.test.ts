@@ -2,9 +2,9 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { renderStatus } from "../../../cli/status/renderStatus.ts";
 import { runInMemory } from "./runInMemory.ts";
-import { type CoreFacts, readManifests, setupOf, withCores } from "./Setup.ts";
+import { type CoreFacts, readManifests, manifestsOf, withCores } from "./Manifests.ts";
 
-const pair = setupOf(readManifests("test/agent/discover/setups/validators-not-listed.yaml"));
+const pair = manifestsOf(readManifests("test/agent/discover/setups/validators-not-listed.yaml"));
 
 /** Each Core starts with one outbound peer outside the cluster. */
 function run(facts: Partial<CoreFacts>, seconds = 45) {

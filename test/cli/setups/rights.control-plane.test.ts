@@ -13,7 +13,7 @@ import { eventually, patience } from "../../../testkit/time/eventually.ts";
 import { patientCall } from "../../../testkit/api/neverAborted.ts";
 import { describeFindings } from "./runInMemory.ts";
 import { RunningManifests } from "./RunningManifests.ts";
-import { setupOf } from "./Setup.ts";
+import { manifestsOf } from "./Manifests.ts";
 
 const control = await useControlPlane(import.meta.url, { alone: "fresh" });
 
@@ -77,7 +77,7 @@ describe("a right of the chart that is taken away", { skip: control.skip }, asyn
   const [installation] = found.state === "seen" ? found.value : [];
   const own = { POD_NAMESPACE: names.namespace, POD_NAME: replica.name, POD_UID: replica.name };
   const { token } = await api.createToken({ namespace: names.namespace, name: release }, {}, call);
-  const site = {
+  const server = {
     clock: systemClock,
     api,
     webhookApi: connect(token),
@@ -154,10 +154,10 @@ describe("a right of the chart that is taken away", { skip: control.skip }, asyn
   /** Resolves with "connected", or with the findings once they match `cause`. */
   async function run(cause: RegExp | undefined, isAgentsRight = false): Promise<string> {
     const objects = twoValidators((round += 1));
-    const running = new RunningManifests(site);
+    const running = new RunningManifests(server);
     let said = "";
     try {
-      await running.apply(setupOf(objects));
+      await running.apply(manifestsOf(objects));
       // Agents that start before they are bound are refused everything for a moment, which would match any cause.
       if (isAgentsRight) await eventually("both namespaces are bound", patience, isBound);
       await running.startAgents();

@@ -6,7 +6,7 @@ import { openNamespace } from "../../../testkit/api/memory/openNamespace.ts";
 import { VirtualClock } from "../../../testkit/time/VirtualClock.ts";
 import { installation } from "../../../testkit/fixtures/installation.ts";
 import { RunningManifests } from "./RunningManifests.ts";
-import type { Setup } from "./Setup.ts";
+import type { Manifests } from "./Manifests.ts";
 
 export interface Outcome {
   /** See RunningManifests.connections. */
@@ -32,19 +32,19 @@ export interface InMemory {
 interface Options {
   readonly seconds?: number;
   readonly forAgents?: (api: KubeApi) => KubeApi;
-  readonly next?: (scene: InMemory) => Promise<void>;
+  readonly next?: (cluster: InMemory) => Promise<void>;
 }
 
-/** Runs a setup on the in-memory API server for some virtual seconds, plays `next`, then checks it. */
+/** Runs manifests on the in-memory API server for some virtual seconds, plays `next`, then checks them. */
 export async function runInMemory(
-  setup: Setup,
+  manifests: Manifests,
   { seconds = 45, forAgents = (api) => api, next }: Options = {},
 ): Promise<Outcome> {
   const clock = new VirtualClock();
   const call = { signal: new AbortController().signal };
   const api = new MemoryApi({ clock, admission: { admit: ({ pod }) => Promise.resolve(pod) } });
   const pod = { POD_NAMESPACE: names.namespace, POD_NAME: "webhook-0", POD_UID: "webhook-0" };
-  const environment = { AGENT_IMAGE: "registry.example/agent:1.2.3", ...pod, ...setup.environment };
+  const environment = { AGENT_IMAGE: "registry.example/agent:1.2.3", ...pod, ...manifests.environment };
   const { configuration, deployment } = installation({ environment });
   await openNamespace(api, names.namespace);
   await api.create(configuration, call);
@@ -64,7 +64,7 @@ export async function runInMemory(
     version: "1.2.3",
   });
   try {
-    await running.apply(setup);
+    await running.apply(manifests);
     await clock.advance(3_000);
     await running.syncSlices();
     await running.startAgents();

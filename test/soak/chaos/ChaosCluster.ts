@@ -14,7 +14,7 @@ import { auditPolicy } from "./auditLog.ts";
 import type { SuspensionAsk } from "./findPresences.ts";
 import { PatientApi } from "../../../testkit/api/PatientApi.ts";
 
-/** A stage for faults, with its own API server and etcd and two replicas of the webhook. */
+/** A cluster for faults, with its own API server and etcd and two replicas of the webhook. */
 export class ChaosCluster extends LocalCluster<LocalFakeCore> {
   readonly validators = ["alpha", "beta", "gamma", "delta"];
   readonly control: StartedControlPlane;

@@ -21,24 +21,24 @@ export interface ChaosFault {
   readonly longest?: number;
 }
 
-export interface Scene {
+export interface FaultContext {
   readonly cluster: ChaosCluster;
   readonly random: SeededRandom;
   readonly restarter: Restarter;
 }
 
-type Draw = (scene: Scene) => ChaosFault | Promise<ChaosFault | undefined> | undefined;
+type Draw = (context: FaultContext) => ChaosFault | Promise<ChaosFault | undefined> | undefined;
 
 const hour = 3_600_000;
 
 const year = 365 * 24 * hour;
 
-function anyAgent({ cluster, random }: Scene): RunningAgent | undefined {
+function anyAgent({ cluster, random }: FaultContext): RunningAgent | undefined {
   const alive = cluster.agents().filter(({ process }) => process.alive);
   return alive.length > 0 ? random.pick(alive) : undefined;
 }
 
-async function leader({ cluster }: Scene): Promise<RunningAgent | undefined> {
+async function leader({ cluster }: FaultContext): Promise<RunningAgent | undefined> {
   const found = await cluster.leader().catch(() => undefined);
   return found?.process.alive ? found : undefined;
 }
@@ -57,7 +57,7 @@ function stopped(kind: string, agent: RunningAgent | undefined, longest: number)
 
 function killed(
   kind: string,
-  { restarter }: Scene,
+  { restarter }: FaultContext,
   agent: RunningAgent | undefined,
   how?: ProcessCircumstances,
 ) {
@@ -71,7 +71,7 @@ function killed(
 }
 
 function line(
-  { cluster, random }: Scene,
+  { cluster, random }: FaultContext,
   kind: string,
   spoil: (line: TcpProxy) => void,
   lasts = true,
@@ -86,7 +86,7 @@ function line(
   };
 }
 
-function server({ cluster }: Scene, name: string): readonly [ChaosFault, ChaosFault] {
+function server({ cluster }: FaultContext, name: string): readonly [ChaosFault, ChaosFault] {
   const { servers } = cluster.control;
   return [
     {
@@ -104,7 +104,7 @@ function server({ cluster }: Scene, name: string): readonly [ChaosFault, ChaosFa
 }
 
 /** Replaces the webhook's CA with a CA that has at most seconds left. */
-async function expireAuthority({ cluster, random }: Scene): Promise<void> {
+async function expireAuthority({ cluster, random }: FaultContext): Promise<void> {
   const reference = { namespace: names.namespace, name: "stellar-peer-discovery-ca" };
   const stored = await cluster.api.get<Secret>({ apiVersion: "v1", kind: "Secret", ...reference }, cluster);
   const signing = await issueAuthority(Date.now() - year + random.integer(-hour, 20_000));
@@ -114,23 +114,23 @@ async function expireAuthority({ cluster, random }: Scene): Promise<void> {
 
 /** All cluster faults, with their weights. */
 export const chaosFaults: readonly (readonly [number, Draw])[] = [
-  [2, (scene) => server(scene, "kube-apiserver")[0]],
-  [2, (scene) => server(scene, "kube-apiserver")[1]],
-  [1, (scene) => server(scene, "etcd")[0]],
-  [2, (scene) => server(scene, "etcd")[1]],
-  [4, async (scene) => killed("SIGKILL leader", scene, await leader(scene))],
-  [4, async (scene) => stopped("SIGSTOP leader", await leader(scene), 20_000)],
-  [2, (scene) => killed("SIGKILL agent", scene, anyAgent(scene))],
-  [2, (scene) => stopped("SIGSTOP agent", anyAgent(scene), 20_000)],
+  [2, (context) => server(context, "kube-apiserver")[0]],
+  [2, (context) => server(context, "kube-apiserver")[1]],
+  [1, (context) => server(context, "etcd")[0]],
+  [2, (context) => server(context, "etcd")[1]],
+  [4, async (context) => killed("SIGKILL leader", context, await leader(context))],
+  [4, async (context) => stopped("SIGSTOP leader", await leader(context), 20_000)],
+  [2, (context) => killed("SIGKILL agent", context, anyAgent(context))],
+  [2, (context) => stopped("SIGSTOP agent", anyAgent(context), 20_000)],
   [
     2,
-    (scene) => {
-      const agent = anyAgent(scene);
+    (context) => {
+      const agent = anyAgent(context);
       return (
         agent && {
           kind: "SIGTERM agent",
           what: `${agent.name} is asked to end`,
-          begin: () => scene.restarter.end(agent),
+          begin: () => context.restarter.end(agent),
         }
       );
     },
@@ -154,29 +154,29 @@ export const chaosFaults: readonly (readonly [number, Draw])[] = [
       };
     },
   ],
-  [3, (scene) => line(scene, "cut line", (proxy) => proxy.cut())],
-  [3, (scene) => line(scene, "hung line", (proxy) => proxy.hang())],
-  [3, (scene) => line(scene, "slow line", (proxy) => proxy.slow(scene.random.integer(20, 1_500)))],
+  [3, (context) => line(context, "cut line", (proxy) => proxy.cut())],
+  [3, (context) => line(context, "hung line", (proxy) => proxy.hang())],
+  [3, (context) => line(context, "slow line", (proxy) => proxy.slow(context.random.integer(20, 1_500)))],
   [
     2,
-    (scene) =>
-      line(scene, "half-closed line", (proxy) => proxy.halfClose(() => scene.random.chance(0.5)), false),
+    (context) =>
+      line(context, "half-closed line", (proxy) => proxy.halfClose(() => context.random.chance(0.5)), false),
   ],
   [
     2,
-    (scene) => line(scene, "connections lost", (proxy) => proxy.lose(() => scene.random.chance(0.7)), false),
+    (context) => line(context, "connections lost", (proxy) => proxy.lose(() => context.random.chance(0.7)), false),
   ],
-  [2, (scene) => killed("full disk", scene, anyAgent(scene), { diskIsFull: true })],
+  [2, (context) => killed("full disk", context, anyAgent(context), { diskIsFull: true })],
   [
     2,
-    (scene) => killed("clock off", scene, anyAgent(scene), { clockOffset: scene.random.pick([-hour, hour]) }),
+    (context) => killed("clock off", context, anyAgent(context), { clockOffset: context.random.pick([-hour, hour]) }),
   ],
   [
     1,
-    (scene) => ({
+    (context) => ({
       kind: "certificates expire",
       what: "the webhook's CA expires",
-      begin: () => expireAuthority(scene),
+      begin: () => expireAuthority(context),
     }),
   ],
   [

@@ -6,7 +6,7 @@ import { eventually, longPatience } from "../../../testkit/time/eventually.ts";
 import { SeededRandom } from "../../../testkit/time/SeededRandom.ts";
 import { readAuditLog } from "./auditLog.ts";
 import { ChaosCluster } from "./ChaosCluster.ts";
-import { type ChaosFault, chaosFaults, type Scene } from "./chaosFaults.ts";
+import { type ChaosFault, chaosFaults, type FaultContext } from "./chaosFaults.ts";
 import { findLosses, checkCores } from "./findLosses.ts";
 import { findPresences } from "./findPresences.ts";
 import { checkWrites } from "./checkWrites.ts";
@@ -86,23 +86,23 @@ export async function runChaos(options: ChaosOptions): Promise<ChaosOutcome> {
   }
 }
 
-async function injectFaults(scene: Scene, options: ChaosOptions): Promise<ReadonlyMap<string, number>> {
-  const { cluster, random } = scene;
+async function injectFaults(context: FaultContext, options: ChaosOptions): Promise<ReadonlyMap<string, number>> {
+  const { cluster, random } = context;
   const kinds = new Map<string, number>();
   const ends: Promise<unknown>[] = [];
   const queue = options.eachOnce ? chaosFaults.map(([, draw]) => draw) : [];
   for (let count = 0; count < options.faults;) {
     await systemClock.sleep(random.integer(...pauses) * (options.pace ?? 1), cluster.signal);
-    const fault = await (queue.shift() ?? drawKind(random))(scene);
+    const fault = await (queue.shift() ?? drawKind(random))(context);
     if (!fault) continue;
     count += 1;
     kinds.set(fault.kind, (kinds.get(fault.kind) ?? 0) + 1);
     options.say(`${count}. ${fault.what}`);
-    ends.push(befall(scene, fault));
+    ends.push(befall(context, fault));
   }
   await Promise.allSettled(ends);
   for (const line of cluster.lines.values()) line.mend();
-  await scene.restarter.resumed();
+  await context.restarter.resumed();
   return kinds;
 }
 
@@ -114,7 +114,7 @@ function drawKind(random: SeededRandom): (typeof chaosFaults)[number][1] {
   return drawn[1];
 }
 
-async function befall({ cluster, random }: Scene, fault: ChaosFault): Promise<void> {
+async function befall({ cluster, random }: FaultContext, fault: ChaosFault): Promise<void> {
   await fault.begin();
   if (!fault.end) return;
   await systemClock.sleep(random.integer(shortest, fault.longest ?? usuallyLongest), cluster.signal);

@@ -30,12 +30,12 @@ const steps = blocks
 
 describe("the quick start, with the real webhook and real agents", { skip: plane.skip }, () => {
   let directory: string;
-  let stage: LocalCluster;
+  let cluster: LocalCluster;
 
   before(async () => {
     if (plane.skip) return;
     directory = await mkdtemp(join(tmpdir(), "quick-start-"));
-    stage = await LocalCluster.open({
+    cluster = await LocalCluster.open({
       plane: new RealPlane(plane),
       cores: new FakeCores("stellar-peer-discovery trial"),
       workloadKind: "StatefulSet",
@@ -46,8 +46,8 @@ describe("the quick start, with the real webhook and real agents", { skip: plane
   });
 
   after(async () => {
-    await stage?.close();
-    await stage?.plane.close();
+    await cluster?.close();
+    await cluster?.plane.close();
     if (!plane.skip) await rm(directory, { recursive: true, force: true });
   });
 
@@ -76,6 +76,6 @@ describe("the quick start, with the real webhook and real agents", { skip: plane
 
   it("ends with each Core connected to all others", async () => {
     const pods = ["alpha-0", "beta-0", "gamma-0", "delta-0"];
-    await eventually("each Core is connected to all others", 60_000, () => stage.meshed(pods));
+    await eventually("each Core is connected to all others", 60_000, () => cluster.meshed(pods));
   });
 });

@@ -13,7 +13,7 @@ import { TcpProxy } from "../../../testkit/network/TcpProxy.ts";
 import { eventually, patience } from "../../../testkit/time/eventually.ts";
 import type { TcpCores } from "./TcpCores.ts";
 
-interface SiteOptions {
+interface LinkedRealClusterOptions {
   readonly name: string;
   readonly running: RunningControlPlane;
   readonly directory: string;
@@ -31,9 +31,9 @@ export class LinkedRealCluster extends LinkedLocalCluster {
     this.#running = running;
   }
 
-  static async start(options: SiteOptions): Promise<LinkedRealCluster> {
+  static async start(options: LinkedRealClusterOptions): Promise<LinkedRealCluster> {
     const { cores, directory, linkedClusters, name, running } = options;
-    const site = new LinkedRealCluster(running, {
+    const cluster = new LinkedRealCluster(running, {
       name,
       way: await TcpProxy.open(running.url),
       plane: new RealPlane(running, {
@@ -45,9 +45,9 @@ export class LinkedRealCluster extends LinkedLocalCluster {
       dist: fileURLToPath(new URL("../../../dist", import.meta.url)),
       directory: join(directory, name),
     });
-    await site.start();
-    await site.labelNamespace();
-    return site;
+    await cluster.start();
+    await cluster.labelNamespace();
+    return cluster;
   }
 
   override async link(reader: string): Promise<string> {

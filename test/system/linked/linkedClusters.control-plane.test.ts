@@ -64,24 +64,24 @@ describe("three clusters with a validator each", { skip }, () => {
   before(async () => {
     directory = await mkdtemp(join(tmpdir(), "linked-"));
     first = await startControlPlane(second.binaries);
-    const sites = [first.running, second, third].map((running, index) => {
+    const clusters = [first.running, second, third].map((running, index) => {
       const name = clusters[index] ?? "";
       const linkedClusters = clusters.filter((other) => other !== name);
       return LinkedRealCluster.start({ name, running, directory, linkedClusters, cores });
     });
-    [east, north, west] = (await Promise.all(sites)) as [
+    [east, north, west] = (await Promise.all(clusters)) as [
       LinkedRealCluster,
       LinkedRealCluster,
       LinkedRealCluster,
     ];
-    for (const site of [east, north, west]) {
-      await site.addValidator(site.name, address);
-      for (const other of [east, north, west]) if (other !== site) await site.follow(other);
+    for (const cluster of [east, north, west]) {
+      await cluster.addValidator(cluster.name, address);
+      for (const other of [east, north, west]) if (other !== cluster) await cluster.follow(other);
     }
   });
 
   after(async () => {
-    await Promise.all([east, north, west].map((site) => site?.close()));
+    await Promise.all([east, north, west].map((cluster) => cluster?.close()));
     await first?.close();
     cores.close();
     await rm(directory, { recursive: true, force: true });

@@ -16,7 +16,7 @@ const control = await useControlPlane(import.meta.url, { alone: true });
 
 it("the package, installed outside the checkout, does the main job", { skip: control.skip }, async () => {
   const scratch = await realpath(await mkdtemp(join(tmpdir(), "installed-")));
-  let stage: LocalCluster | undefined;
+  let cluster: LocalCluster | undefined;
   try {
     const npm = (...args: readonly string[]) =>
       runCommand(["npm", ...args], { env: userEnvironment, timeout: 600_000 });
@@ -31,20 +31,20 @@ it("the package, installed outside the checkout, does the main job", { skip: con
     const dist = dirname(await realpath(join(bin, "stellar-peers-agent")));
     for (const path of [chart, dist]) assert.ok(path.startsWith(scratch), path);
 
-    const staged = await LocalCluster.open({
+    const opened = await LocalCluster.open({
       plane: new RealPlane(control, { chart }),
       cores: new FakeCores(),
       namespace: "validators",
       dist,
-      directory: join(scratch, "stage"),
+      directory: join(scratch, "cluster"),
     });
-    stage = staged;
+    cluster = opened;
     const output: string[] = [];
     const report = new Report({ write: (text) => output.push(text) });
-    await runSteps(staged, report, resolve("examples"));
+    await runSteps(opened, report, resolve("examples"));
     assert.ok(report.results.length > 0 && report.results.every(({ passed }) => passed), output.join(""));
   } finally {
-    await stage?.close();
+    await cluster?.close();
     await rm(scratch, { recursive: true, force: true });
   }
 });

@@ -48,16 +48,16 @@ export class UpgradingCluster {
     this.fleet = new MixedAgents(this.plane, directory);
   }
 
-  static async play(test: TestContext, scenario: (scene: UpgradingCluster) => Promise<void>): Promise<void> {
+  static async play(test: TestContext, scenario: (cluster: UpgradingCluster) => Promise<void>): Promise<void> {
     const control = await useControlPlane(import.meta.url, { alone: "fresh" });
     if (control.skip) return test.skip(control.skip);
     const directory = await mkdtemp(join(tmpdir(), "upgrade-"));
-    const scene = new UpgradingCluster(test, control, directory);
+    const cluster = new UpgradingCluster(test, control, directory);
     try {
-      await scenario(scene);
+      await scenario(cluster);
     } finally {
-      await Promise.all([scene.fleet.close(), scene.installation.close()]);
-      await scene.plane.close();
+      await Promise.all([cluster.fleet.close(), cluster.installation.close()]);
+      await cluster.plane.close();
       await rm(directory, { recursive: true, force: true });
     }
   }

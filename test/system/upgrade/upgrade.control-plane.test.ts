@@ -26,13 +26,13 @@ async function target(): Promise<Build> {
  * then declines to mirror its own cluster.
  */
 async function link({ control, plane }: UpgradingCluster, { dist }: Build): Promise<void> {
-  const cluster = ["--kubeconfig", control.kubeconfig, "--name", "east", "--server", control.url];
+  const target = ["--kubeconfig", control.kubeconfig, "--name", "east", "--server", control.url];
   // Only a token that expires needs no controller.
   const printed = await runCommand([
     process.execPath,
     join(dist, "cli.js"),
     "link",
-    ...cluster,
+    ...target,
     "--for",
     "west",
     "--expires",
@@ -42,11 +42,11 @@ async function link({ control, plane }: UpgradingCluster, { dist }: Build): Prom
 }
 
 async function upgradeScenario(
-  scene: UpgradingCluster,
+  cluster: UpgradingCluster,
   release: Release,
   certManager: boolean,
 ): Promise<void> {
-  const { fleet, installation } = scene;
+  const { fleet, installation } = cluster;
   const [old, next] = [await releasedBuild(release.commit), await target()];
   const hasLink = release.links && (certManager || !release.certManager);
   const values = [
@@ -56,22 +56,22 @@ async function upgradeScenario(
   ];
   let stored: unknown;
   const step = (name: string, act: () => Promise<void>): Promise<void> =>
-    scene.step(name, async () => {
+    cluster.step(name, async () => {
       await act();
-      await scene.isWell();
+      await cluster.isWell();
       if (hasLink)
         await holds("the link opens", async () => {
-          const links = (await installation.links()).map(({ cluster, listed }) => [cluster, listed]);
+          const links = (await installation.links()).map((one) => [one.cluster, one.listed]);
           assert.deepEqual(links, [["east", everyone.length]]);
         });
-      const now = await scene.stored();
+      const now = await cluster.stored();
       assert.deepEqual(now, (stored ??= now));
     });
 
   await step(`install ${old.name}`, async () => {
     await installation.install(old, values, certManager);
     await fleet.start(old);
-    if (hasLink) await link(scene, old);
+    if (hasLink) await link(cluster, old);
   });
   await step("upgrade with --reuse-values", () => installation.upgrade(next, ["--reuse-values"]));
   await step("move a validator under an old leader", async () => {
@@ -79,7 +79,7 @@ async function upgradeScenario(
     await fleet.move("beta", next);
     if (process.env["UPGRADE_TO"]) return;
     await holds("only pods that were created with the setting may drop peers", async () => {
-      const dropping = (await scene.status()).agents.filter(
+      const dropping = (await cluster.status()).agents.filter(
         (one) => one.answers && one.drops?.setting === "auto",
       );
       assert.deepEqual(
@@ -128,21 +128,21 @@ describe("earlier releases", { concurrency: 2 }, () => {
       it(
         `upgrades ${release.commit} with ${certManager ? "cert-manager" : "default values"}`,
         { timeout },
-        (test) => UpgradingCluster.play(test, (scene) => upgradeScenario(scene, release, certManager)),
+        (test) => UpgradingCluster.play(test, (cluster) => upgradeScenario(cluster, release, certManager)),
       );
 
   it(
     "names an agent of 0eaf7cd that a leader of d31ee33 blocked, with a cure that works",
     { timeout },
     (test) =>
-      UpgradingCluster.play(test, async (scene) => {
-        const { fleet, installation } = scene;
+      UpgradingCluster.play(test, async (cluster) => {
+        const { fleet, installation } = cluster;
         const [first, second, next] = [
           await releasedBuild("0eaf7cd"),
           await releasedBuild("d31ee33"),
           await target(),
         ];
-        await scene.step("upgrade by way of d31ee33", async () => {
+        await cluster.step("upgrade by way of d31ee33", async () => {
           await installation.install(first, [], false);
           await fleet.start(first);
           await installation.upgrade(second, ["--set", "global.imageRegistry=registry.example"]);
@@ -150,9 +150,9 @@ describe("earlier releases", { concurrency: 2 }, () => {
           await fleet.elect("delta");
           await installation.upgrade(next, ["--reuse-values"]);
         });
-        await scene.step("read status", () =>
+        await cluster.step("read status", () =>
           holds("status names the pod", async () => {
-            const found = (await scene.status()).findings.filter(({ code }) => code === "agent-blocked");
+            const found = (await cluster.status()).findings.filter(({ code }) => code === "agent-blocked");
             assert.deepEqual(
               found.map(({ severity, pod }) => [severity, pod]),
               [["problem", "validators/gamma-0"]],
@@ -161,16 +161,16 @@ describe("earlier releases", { concurrency: 2 }, () => {
             assert.match(found[0]?.action ?? "", /rollout --restart -n validators$/);
           }),
         );
-        await scene.step("restart the pod", async () => {
+        await cluster.step("restart the pod", async () => {
           await fleet.move("gamma", next);
-          await scene.isWell();
+          await cluster.isWell();
         });
       }),
   );
 
   it("leaves no right to the list behind after a rollback to 0eaf7cd", { timeout }, (test) =>
-    UpgradingCluster.play(test, async (scene) => {
-      const { control, fleet, installation } = scene;
+    UpgradingCluster.play(test, async (cluster) => {
+      const { control, fleet, installation } = cluster;
       const [old, next] = [await releasedBuild("0eaf7cd"), await target()];
       const may = async (verb: string, resource: string, more: object = {}): Promise<boolean> => {
         const spec = {
@@ -191,7 +191,7 @@ describe("earlier releases", { concurrency: 2 }, () => {
         may("patch", "configmaps", { namespace: names.namespace, name: names.configMap });
       const bindings = (): Promise<string> =>
         control.kubectl(["get", "rolebindings", "-n", names.namespace, "-o", "name"]);
-      await scene.step("upgrade, and roll back", async () => {
+      await cluster.step("upgrade, and roll back", async () => {
         await installation.install(old, [], false);
         await fleet.start(old);
         await installation.upgrade(next, ["--set", "global.imageRegistry=registry.example"]);
@@ -202,11 +202,11 @@ describe("earlier releases", { concurrency: 2 }, () => {
         await holds("the old binding is back", async () => assert.match(await bindings(), /-agent$/m));
         await holds("agents may publish", async () => assert.ok(await mayPublish()));
       });
-      await scene.step("unlabel the namespace", async () => {
+      await cluster.step("unlabel the namespace", async () => {
         await control.kubectl(["label", "namespace", namespace, `${labels.injection}-`]);
         await holds("its account lost the list", async () => assert.ok(!(await mayPublish())));
       });
-      await scene.step("run the commands of the upgrade page", async () => {
+      await cluster.step("run the commands of the upgrade page", async () => {
         const env = {
           PATH: `${control.binaries}:${process.env["PATH"]}`,
           KUBECONFIG: control.kubeconfig,
@@ -219,9 +219,9 @@ describe("earlier releases", { concurrency: 2 }, () => {
         await control.kubectl(["label", "namespace", namespace, `${labels.injection}=enabled`]);
         await holds("agents may list namespaces", async () => assert.ok(await may("list", "namespaces")));
       });
-      await scene.step("upgrade again", async () => {
+      await cluster.step("upgrade again", async () => {
         await installation.upgrade(next, ["--reuse-values", "--force-conflicts"]);
-        await scene.isWell();
+        await cluster.isWell();
       });
     }),
   );

@@ -22,7 +22,7 @@ const cli = path("../../../dist/cli.js");
 describe("the command line in the demo's cluster", () => {
   let directory: string;
   let plane: MemoryPlane;
-  let stage: LocalCluster;
+  let cluster: LocalCluster;
 
   before(async () => {
     directory = await mkdtemp(join(tmpdir(), "demo-commands-"));
@@ -31,21 +31,21 @@ describe("the command line in the demo's cluster", () => {
       directory,
       name: "demo",
     });
-    stage = await LocalCluster.open({
+    cluster = await LocalCluster.open({
       plane,
       cores: new FakeCores(),
       namespace: "stellar",
       dist: path("../../../dist"),
       directory,
     });
-    await stage.labelNamespace();
+    await cluster.labelNamespace();
     for (const example of ["validators.yaml", "fourth-validator.yaml"])
       for (const document of parseAllDocuments(await readFile(path(`../../../examples/${example}`), "utf8")))
-        await stage.api.create(document.toJS() as KubeObject, stage);
+        await cluster.api.create(document.toJS() as KubeObject, cluster);
   });
 
   after(async () => {
-    await stage?.close();
+    await cluster?.close();
     await plane?.close();
     await rm(directory, { recursive: true, force: true });
   });
@@ -71,7 +71,7 @@ describe("the command line in the demo's cluster", () => {
   /** As `kubectl patch` does: only through the API. */
   async function suspend(name: string, suspended: boolean): Promise<void> {
     const node = { apiVersion: "stellar.org/v1alpha1", kind: "StellarNode", namespace: "stellar", name };
-    await stage.api.patch(node, { type: "merge", body: { spec: { suspended } } }, stage);
+    await cluster.api.patch(node, { type: "merge", body: { spec: { suspended } } }, cluster);
   }
 
   const allWell = /(healthy +4 of 4 agree, can lose 1 +3 of 3[^]*){4}exit 0$/;
@@ -137,12 +137,12 @@ describe("the command line in the demo's cluster", () => {
   });
 
   it("rollout asks the Cores, restarts a validator, and waits until it is back", async () => {
-    const { uid } = stage.agent("alpha-0").pod.metadata;
+    const { uid } = cluster.agent("alpha-0").pod.metadata;
     const output = await run(
       "rollout --restart=all --yes --timeout=100s -l app.kubernetes.io/instance=alpha",
     );
     assert.match(output, /Done: 0 upgraded in place, 1 restarted\.\nexit 0$/);
-    assert.notEqual(stage.agent("alpha-0").pod.metadata.uid, uid);
+    assert.notEqual(cluster.agent("alpha-0").pod.metadata.uid, uid);
     await statusShows(allWell);
   });
 

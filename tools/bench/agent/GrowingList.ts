@@ -10,9 +10,9 @@ import { CoreModel } from "../../../testkit/core/fake/CoreModel.ts";
 import { FakeCore } from "../../../testkit/core/fake/FakeCore.ts";
 import { FakeNetwork } from "../../../testkit/core/fake/FakeNetwork.ts";
 import { eventually } from "../../../testkit/time/eventually.ts";
-import { fleetAddress } from "../../../testkit/cluster/ValidatorFleet.ts";
+import { fleetAddress } from "../../../testkit/cluster/NumberedValidators.ts";
 
-/** Has the name and address that a ValidatorFleet gives it, so that mounted list and API server agree. */
+/** Has the name and address that a NumberedValidators gives it, so that mounted list and API server agree. */
 const validator = (index: number) => makeValidator(index, { ip: fleetAddress(index, 0) });
 
 /** A mounted list that can grow, with a fake Core for the agent and a plain HTTP endpoint for the reloader. */

@@ -7,7 +7,7 @@ import { setTimeout as pass } from "node:timers/promises";
 import { knownPassphrases } from "../../../lib/contract/networks.ts";
 import { systemClock as clock } from "../../../lib/runtime/Clock.ts";
 import { RunningAgent } from "../../../testkit/programs/RunningAgent.ts";
-import { ValidatorFleet } from "../../../testkit/cluster/ValidatorFleet.ts";
+import { NumberedValidators } from "../../../testkit/cluster/NumberedValidators.ts";
 import { podObject } from "../../../testkit/fixtures/statusObservation.ts";
 import { FakeCore } from "../../../testkit/core/fake/FakeCore.ts";
 import { FakeNetwork } from "../../../testkit/core/fake/FakeNetwork.ts";
@@ -42,7 +42,7 @@ async function run(args: readonly string[], environment: Readonly<Record<string,
 }
 
 /** The status that an agent with a Core reports once it sees all validators. */
-async function learnStatus(api: MemoryApi, fleet: ValidatorFleet): Promise<unknown> {
+async function learnStatus(api: MemoryApi, fleet: NumberedValidators): Promise<unknown> {
   const address = `${fleet.address(0, 0)}:11625`;
   const passphrase = knownPassphrases.get("testnet") ?? "";
   const core = new FakeCore({ clock, network: new FakeNetwork(), name: "v0", address, passphrase });
@@ -67,7 +67,7 @@ async function learnStatus(api: MemoryApi, fleet: ValidatorFleet): Promise<unkno
 /** Measures the CLI process: startup only, and `status` on an in-memory fleet in which every agent responds. */
 export async function measureCli({ rounds }: { readonly rounds: number }): Promise<readonly Figure[]> {
   const api = new MemoryApi({ clock });
-  const fleet = new ValidatorFleet(api, "validators");
+  const fleet = new NumberedValidators(api, "validators");
   await openPeersObjects(api, "validators");
   await fleet.create(count);
   const { signal } = new AbortController();

@@ -1,5 +1,5 @@
 import { setTimeout as pass } from "node:timers/promises";
-import type { ValidatorFleet } from "../../../testkit/cluster/ValidatorFleet.ts";
+import type { NumberedValidators } from "../../../testkit/cluster/NumberedValidators.ts";
 import { eventually } from "../../../testkit/time/eventually.ts";
 import type { BenchServer } from "../server/openServer.ts";
 import { AgentCrowd } from "./AgentCrowd.ts";
@@ -34,7 +34,7 @@ export interface Crowd {
 
 export interface CrowdScene {
   readonly server: BenchServer;
-  readonly fleet: ValidatorFleet;
+  readonly fleet: NumberedValidators;
   readonly meter: ServerMeter;
   /** Bytes per second for the server's own Lease. */
   readonly ownBytes: number;

@@ -1,7 +1,7 @@
 import type { EventName } from "../../../lib/runtime/Log.ts";
 import { systemClock as clock } from "../../../lib/runtime/Clock.ts";
 import { RunningAgent } from "../../../testkit/programs/RunningAgent.ts";
-import { ValidatorFleet } from "../../../testkit/cluster/ValidatorFleet.ts";
+import { NumberedValidators } from "../../../testkit/cluster/NumberedValidators.ts";
 import { MemoryApi } from "../../../testkit/api/memory/MemoryApi.ts";
 import { openPeersObjects } from "../../../testkit/api/memory/openNamespace.ts";
 import { eventually } from "../../../testkit/time/eventually.ts";
@@ -18,7 +18,7 @@ export interface Simulated {
 /** Times one agent, in seconds, against the in-memory API server, whose own cost is negligible. */
 export async function simulateFleet(validators: number): Promise<Simulated> {
   const api = new MemoryApi({ clock });
-  const fleet = new ValidatorFleet(api, "validators");
+  const fleet = new NumberedValidators(api, "validators");
   await openPeersObjects(api, "validators");
   await fleet.create(validators);
   const began = performance.now();

@@ -2,7 +2,7 @@ import { Readable } from "node:stream";
 import { setTimeout as pass } from "node:timers/promises";
 import type { ClusterPod, KubeObject } from "../../../lib/kube/KubeObject.ts";
 import { objects } from "../../../testkit/fixtures/objects.ts";
-import { fleetAddress } from "../../../testkit/cluster/ValidatorFleet.ts";
+import { fleetAddress } from "../../../testkit/cluster/NumberedValidators.ts";
 import { neverAborted } from "../../../testkit/api/neverAborted.ts";
 import { slicesOfService } from "../../../testkit/cluster/slicesOfService.ts";
 import { emptyCluster, provisionSettings } from "../../../testkit/fixtures/emptyCluster.ts";

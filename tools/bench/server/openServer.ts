@@ -3,7 +3,7 @@ import type { KubeApi } from "../../../lib/kube/KubeApi.ts";
 import { systemClock } from "../../../lib/runtime/Clock.ts";
 import { openPeersObjects } from "../../../testkit/api/memory/openNamespace.ts";
 import { tokenConnection } from "../../../testkit/api/tokenConnection.ts";
-import { ValidatorFleet } from "../../../testkit/cluster/ValidatorFleet.ts";
+import { NumberedValidators } from "../../../testkit/cluster/NumberedValidators.ts";
 import {
   type ControlPlaneOptions,
   type RunningControlPlane,
@@ -14,7 +14,7 @@ export interface BenchServer extends RunningControlPlane {
   readonly port: number;
   /** As the cluster's administrator. */
   readonly api: KubeApi;
-  readonly fleet: ValidatorFleet;
+  readonly fleet: NumberedValidators;
   readonly close: () => Promise<void>;
 }
 
@@ -31,7 +31,7 @@ export async function openServer(
     api.close();
     await started.close();
   };
-  const fleet = new ValidatorFleet(api, "validators");
+  const fleet = new NumberedValidators(api, "validators");
   try {
     await openPeersObjects(api, "validators");
     await fleet.create(validators);

@@ -7,7 +7,7 @@ import type { KubeObject } from "../../../../lib/kube/KubeObject.ts";
 import { systemClock } from "../../../../lib/runtime/Clock.ts";
 import { objects } from "../../../../testkit/fixtures/objects.ts";
 import { RunningAgent } from "../../../../testkit/programs/RunningAgent.ts";
-import { ValidatorFleet } from "../../../../testkit/cluster/ValidatorFleet.ts";
+import { NumberedValidators } from "../../../../testkit/cluster/NumberedValidators.ts";
 import type { ControlPlane } from "../../../../testkit/api/control-plane/useControlPlane.ts";
 import { majority } from "../../../../testkit/core/fake/Consensus.ts";
 import { FakeCore } from "../../../../testkit/core/fake/FakeCore.ts";
@@ -43,7 +43,7 @@ export class AttackedValidators {
   readonly #network: FakeNetwork;
   readonly #cores: readonly FakeCore[];
   readonly #agents: readonly RunningAgent[];
-  readonly #fleet: ValidatorFleet;
+  readonly #fleet: NumberedValidators;
 
   private constructor(scene: {
     readonly cluster: AttackedCluster;
@@ -51,7 +51,7 @@ export class AttackedValidators {
     readonly network: FakeNetwork;
     readonly cores: readonly FakeCore[];
     readonly agents: readonly RunningAgent[];
-    readonly fleet: ValidatorFleet;
+    readonly fleet: NumberedValidators;
     readonly attackers: readonly Attacker[];
   }) {
     this.#cluster = scene.cluster;
@@ -68,7 +68,7 @@ export class AttackedValidators {
     const cluster = await AttackedCluster.install(control);
     const tenants = await cluster.chart.enableNamespace("tenants");
     const closed = await control.namespace("closed", { "test-run": control.prefix });
-    const fleet = new ValidatorFleet(cluster.admin, cluster.chart.validators);
+    const fleet = new NumberedValidators(cluster.admin, cluster.chart.validators);
     const guard = await cluster.pod("guard");
     await cluster.openFence(guard);
     await fleet.create(honest);
@@ -193,7 +193,7 @@ function isPlanted(copy: KubeObject | undefined): boolean {
   return copy !== undefined && !own?.[labels.provisionedFor] && !stated?.[annotations.hash];
 }
 
-async function startCores(network: FakeNetwork, fleet: ValidatorFleet): Promise<readonly FakeCore[]> {
+async function startCores(network: FakeNetwork, fleet: NumberedValidators): Promise<readonly FakeCore[]> {
   const passphrase = knownPassphrases.get("testnet") ?? "";
   const cores = Array.from({ length: honest }, (_, index) => {
     const address = `${fleet.address(index, 0)}:11625`;
@@ -208,7 +208,7 @@ interface Ground {
   readonly tenants: string;
   readonly closed: string;
   readonly agents: readonly RunningAgent[];
-  readonly fleet: ValidatorFleet;
+  readonly fleet: NumberedValidators;
 }
 
 async function openAttackers(

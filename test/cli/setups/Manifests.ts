@@ -23,7 +23,7 @@ export interface CoreFacts extends Pick<
 }
 
 /** What a user applies, and the Cores that then run. */
-export interface Setup {
+export interface Manifests {
   readonly objects: readonly KubeObject[];
   /** By `namespace/pod`. */
   readonly cores: ReadonlyMap<string, CoreFacts>;
@@ -74,17 +74,17 @@ function factsOf({ spec }: Workload, pod: ClusterPod, objects: readonly KubeObje
 }
 
 /** Manifests whose Cores are configured as the manifests say. */
-export function setupOf(objects: readonly KubeObject[]): Setup {
+export function manifestsOf(objects: readonly KubeObject[]): Manifests {
   const cores = objects.flatMap((object) =>
     podsOf(object).map((pod) => [objectKey(pod), factsOf(object, pod, objects)] as const),
   );
   return { objects, cores: new Map(cores) };
 }
 
-/** The setup with other facts about its Cores. */
-export function withCores(setup: Setup, more: (pod: string) => Partial<CoreFacts>): Setup {
+/** The manifests with other facts about their Cores. */
+export function withCores(manifests: Manifests, more: (pod: string) => Partial<CoreFacts>): Manifests {
   return {
-    ...setup,
-    cores: new Map([...setup.cores].map(([pod, facts]) => [pod, { ...facts, ...more(pod) }])),
+    ...manifests,
+    cores: new Map([...manifests.cores].map(([pod, facts]) => [pod, { ...facts, ...more(pod) }])),
   };
 }

@@ -11,7 +11,7 @@ const { node, slice, endpoint } = objects;
 const labels = { "stellar.org/node-type": "Validator" };
 
 /** StellarNodes and their slices on a real API server, as the operator and kube-controller-manager write them. */
-export class ValidatorFleet {
+export class NumberedValidators {
   /** If no endpoint names a pod, every agent is a candidate, as in a fleet of up to seven. */
   namesPods = true;
   readonly #api: KubeApi;
