@@ -1,13 +1,11 @@
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
 import { describe, it, type TestContext } from "node:test";
-import { parseAllDocuments } from "yaml";
 import { Agent } from "../../agent/Agent.ts";
 import { parseAgentSettings } from "../../agent/agentSettings.ts";
 import { AgentMetrics } from "../../agent/status/AgentMetrics.ts";
 import { networkOf } from "../../lib/contract/networks.ts";
 import { parsePeerDocument } from "../../lib/contract/parsePeerDocument.ts";
-import type { ClusterPod, ConfigMap, KubeObject, Service } from "../../lib/kube/KubeObject.ts";
+import type { ClusterPod, ConfigMap, Service } from "../../lib/kube/KubeObject.ts";
 import { planServices } from "../../webhook/provision/plan/planServices.ts";
 import { CoreModel } from "../../testkit/core/fake/CoreModel.ts";
 import { FakeNetwork } from "../../testkit/core/fake/FakeNetwork.ts";
@@ -17,10 +15,12 @@ import { MemoryApi } from "../../testkit/api/memory/MemoryApi.ts";
 import { openNamespace, openPeersObjects } from "../../testkit/api/memory/openNamespace.ts";
 import { peersObjects } from "../../testkit/api/peersObjects.ts";
 import { RecordedLog } from "../../testkit/programs/RecordedLog.ts";
-import { slicesOfService } from "../../testkit/cluster/slicesOfService.ts";
 import { VirtualClock } from "../../testkit/time/VirtualClock.ts";
 import { SeededRandom } from "../../testkit/time/SeededRandom.ts";
 import { emptyCluster, provisionSettings } from "../../testkit/fixtures/emptyCluster.ts";
+import { SliceController } from "../../testkit/cluster/SliceController.ts";
+import { runningPod } from "../../testkit/cluster/workloads.ts";
+import { readSetup } from "./discover/readSetup.ts";
 
 const minute = 60_000;
 const testnet = "Test SDF Network ; September 2015";
@@ -63,20 +63,9 @@ class Fleet {
 
   /** With `sameSeeds`, pods of the same name have the same node id. */
   apply(setup: string, sameSeeds = false): this {
-    const text = readFileSync(new URL(`discover/setups/${setup}.yaml`, import.meta.url), "utf8");
-    for (const document of parseAllDocuments(text)) {
-      const object = document.toJS() as KubeObject & { spec: { replicas: number; template: Template } };
-      if (object.kind === "Service") this.#services.push(document.toJS() as Service);
-      if (object.kind !== "StatefulSet") continue;
-      const { metadata, spec } = object;
-      for (let index = 0; index < spec.replicas; index += 1) {
-        const name = `${metadata.name}-${index}`;
-        this.#add(
-          { ...spec.template, metadata: { ...spec.template.metadata, ...metadata, name } },
-          sameSeeds,
-        );
-      }
-    }
+    const { pods, services } = readSetup(setup);
+    this.#services.push(...services);
+    for (const pod of pods) this.#add(pod, sameSeeds);
     return this;
   }
 
@@ -94,8 +83,9 @@ class Fleet {
       { ...emptyCluster, namespaces, bare, services: this.#services },
       provisionSettings,
     );
+    const slices = new SliceController(this.api);
     for (const service of [...this.#services, ...planned.map(({ object }) => object)])
-      for (const slice of slicesOfService(service, this.#pods)) await this.api.create(slice, call);
+      await slices.sync(service, this.#pods);
     for (const pod of started) {
       this.start(pod);
       await this.clock.advance(330);
@@ -175,7 +165,7 @@ class Fleet {
   #add(pod: Template, sameSeeds = false): void {
     const { annotations, labels, name = "", namespace } = pod.metadata;
     const podIP = `10.0.0.${this.#pods.length + 1}`;
-    this.#pods.push({ apiVersion: "v1", kind: "Pod", ...pod, status: { podIP } });
+    this.#pods.push(runningPod({ apiVersion: "v1", kind: "Pod", ...pod }, { ip: podIP }));
     const core = new CoreModel({
       clock: this.clock,
       network: this.network,

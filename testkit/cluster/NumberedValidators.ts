@@ -1,39 +1,34 @@
 import { hash } from "node:crypto";
 import { Readable } from "node:stream";
+import { labels } from "../../lib/contract/names.ts";
 import type { KubeApi } from "../../lib/kube/KubeApi.ts";
 import type { KubeObject } from "../../lib/kube/KubeObject.ts";
 import { objects } from "../fixtures/objects.ts";
 import { neverAborted } from "../api/neverAborted.ts";
+import { SliceController } from "./SliceController.ts";
+import { podOf, runningPod, serviceOf } from "./workloads.ts";
 
-const { node, slice, endpoint } = objects;
-
-/** The operator puts this label on its Services. */
-const labels = { "stellar.org/node-type": "Validator" };
-
-/** StellarNodes and their slices on a real API server, as the operator and kube-controller-manager write them. */
+/** Validators v0, v1 and so on as agents see them: StellarNodes, and the slices of a Service for each. No pod exists. */
 export class NumberedValidators {
   /** If no endpoint names a pod, every agent is a candidate, as in a fleet of up to seven. */
   namesPods = true;
   readonly #api: KubeApi;
   readonly #namespace: string;
+  readonly #slices: SliceController;
 
   constructor(api: KubeApi, namespace: string) {
     this.#api = api;
     this.#namespace = namespace;
+    this.#slices = new SliceController(api);
   }
 
   /** Creates validators v0 to v(COUNT-1), skipping the first `from`, which already exist. */
   async create(count: number, from = 0): Promise<void> {
-    const shape = { namespace: this.#namespace };
     const indices = Readable.from(Array.from({ length: count - from }, (_, index) => from + index));
     await indices.forEach(
       async (index: number) => {
-        const name = `v${index}`;
-        await this.#api.create<KubeObject>(node(name, shape), deadline());
-        await this.#api.create<KubeObject>(
-          slice(name, [this.#endpoint(index, 0)], { ...shape, labels }),
-          deadline(),
-        );
+        await this.#api.create(this.#node(index), { signal: neverAborted });
+        await this.move(index, 0);
       },
       { concurrency: 16 },
     );
@@ -48,31 +43,27 @@ export class NumberedValidators {
 
   /** Gives one validator's pod a new address. */
   async move(index: number, generation: number): Promise<string> {
-    const reference = {
-      apiVersion: "discovery.k8s.io/v1",
-      kind: "EndpointSlice",
-      namespace: this.#namespace,
-    };
-    const body = { endpoints: [this.#endpoint(index, generation)] };
-    const name = `v${index}-x1`;
-    await this.#api.patch({ ...reference, name }, { type: "merge", body }, deadline());
-    return this.address(index, generation);
-  }
-
-  #endpoint(index: number, generation: number): unknown {
-    return endpoint(this.address(index, generation), this.namesPods ? { pod: `v${index}-0` } : {});
+    const node = this.#node(index);
+    const ip = this.address(index, generation);
+    const pod = podOf(node);
+    const { name: _name, ...unnamed } = pod.metadata;
+    const service = serviceOf(node, { labels: { [labels.nodeType]: "Validator" } });
+    await this.#slices.sync(service, [
+      runningPod(this.namesPods ? pod : { ...pod, metadata: unnamed }, { ip }),
+    ]);
+    return ip;
   }
 
   address(index: number, generation: number): string {
     return fleetAddress(index, generation);
+  }
+
+  #node(index: number): KubeObject {
+    return objects.node(`v${index}`, { namespace: this.#namespace });
   }
 }
 
 /** The IP address of validator vINDEX after it has moved `generation` times. */
 export function fleetAddress(index: number, generation: number): string {
   return `10.${generation}.${Math.floor(index / 250)}.${(index % 250) + 1}`;
-}
-
-function deadline(): { readonly signal: AbortSignal } {
-  return { signal: neverAborted };
 }

@@ -1,39 +1,17 @@
-import { labels } from "../../lib/contract/names.ts";
+import { annotations, labels } from "../../lib/contract/names.ts";
 import { ApiError } from "../../lib/kube/ApiError.ts";
-import type { KubeApi } from "../../lib/kube/KubeApi.ts";
-import type { KubeObject } from "../../lib/kube/KubeObject.ts";
-import { matchesSelector } from "../../lib/kube/matchesSelector.ts";
+import type { KubeApi, ObjectReference } from "../../lib/kube/KubeApi.ts";
+import type { ClusterPod, KubeObject, Service } from "../../lib/kube/KubeObject.ts";
 import { Reflector } from "../../lib/kube/reflector/Reflector.ts";
 import { systemClock } from "../../lib/runtime/Clock.ts";
 import { Notifier } from "../../lib/runtime/Notifier.ts";
 import { systemRandom } from "../../lib/runtime/Random.ts";
-
-interface StellarNode extends KubeObject {
-  readonly spec: { readonly nodeType: string; readonly network: string; readonly suspended?: boolean };
-}
-
-interface StatefulSet extends KubeObject {
-  readonly spec: {
-    readonly template: {
-      readonly metadata: { readonly labels: Readonly<Record<string, string>> };
-      readonly spec: { readonly containers: readonly { readonly name: string }[] };
-    };
-  };
-}
-
-type Workload = StellarNode | StatefulSet;
+import { SliceController } from "./SliceController.ts";
+import { podOf, runningPod, type Workload } from "./workloads.ts";
 
 const apiVersions = { StellarNode: "stellar.org/v1alpha1", StatefulSet: "apps/v1" };
 
 export type WorkloadKind = keyof typeof apiVersions;
-
-interface Pod extends KubeObject {
-  readonly spec: unknown;
-}
-
-interface Service extends KubeObject {
-  readonly spec?: { readonly selector?: Readonly<Record<string, string>> };
-}
 
 /** A validator pod's cluster address, and the local ports that stand in for its containers. */
 export interface PodPlace {
@@ -45,38 +23,50 @@ export interface PodPlace {
   readonly runCore: (isWanted: boolean) => Promise<void>;
 }
 
-/** The labels of a workload's pod, and the name of its Core's container. */
-function templateOf({ metadata, spec }: Workload): {
-  podLabels: Readonly<Record<string, string>>;
-  container: string;
-} {
-  if ("template" in spec)
-    return {
-      podLabels: spec.template.metadata.labels,
-      container: spec.template.spec.containers[0]?.name ?? "",
-    };
-  const podLabels = {
-    "app.kubernetes.io/name": "stellar-node",
-    "app.kubernetes.io/instance": metadata.name ?? "",
-    "app.kubernetes.io/component": spec.nodeType.toLowerCase(),
-    "app.kubernetes.io/managed-by": "stellar-operator",
-    [labels.nodeType]: spec.nodeType,
-    [labels.network]: spec.network.toLowerCase(),
-    // Users set this label on pods whose Core is not a validator.
-    ...(spec.nodeType !== "Validator" && { [labels.injection]: "enabled" }),
+/** The workload's first pod, with the ports of this machine in place of Core's and the agent's. */
+function localPod(workload: Workload, node: string, place: PodPlace): ClusterPod {
+  const {
+    apiVersion,
+    kind,
+    metadata: { name = "", uid = "" },
+  } = workload;
+  const { metadata, spec, ...pod } = podOf(workload);
+  // Users set this label on pods whose Core is not a validator.
+  const isOther = kind === "StellarNode" && workload.spec?.nodeType !== "Validator";
+  const ports = [
+    { name: "peer", containerPort: place.peerPort },
+    { name: "http", containerPort: 11_626 },
+  ];
+  const { name: container = "", image = "" } = spec?.containers[0] ?? {};
+  return {
+    ...pod,
+    metadata: {
+      ...metadata,
+      labels: { ...metadata.labels, ...(isOther && { [labels.injection]: "enabled" }) },
+      ownerReferences: [{ apiVersion, kind, name, uid, controller: true }],
+      annotations: {
+        [annotations.coreHttpPort]: String(place.coreHttpPort),
+        [annotations.corePeerPort]: String(place.peerPort),
+        [annotations.healthPort]: String(place.healthPort),
+      },
+    },
+    spec: { nodeName: node, containers: [{ name: container, image, ports }] },
   };
-  return { podLabels, container: "stellar-node" };
 }
 
-function sliceName(service: Service, pod: string): string {
-  return `${service.metadata.name}-${pod}`;
+/** Cores that share a host have different ports, so a Service leads to the port that each pod declares. */
+function withLocalPorts(service: Service): Service {
+  if (!service.spec?.ports?.length) return service;
+  return {
+    ...service,
+    spec: { ...service.spec, ports: [{ name: "peer", port: 11_625, targetPort: "peer" }] },
+  };
 }
 
 /**
- * Stands in for the parts of a cluster that turn a StellarNode into a running validator: the operator, which makes a
- * pod but no Service (Stellar-K8s 7397825, reconciler.rs, apply_stellar_node), and the endpoint slice controller. A
- * suspended node has neither pod, Core nor endpoints, and a deleted pod is replaced. With the kind StatefulSet, it
- * makes the first pod of each StatefulSet instead.
+ * Stands in for the operator: it gives each StellarNode a pod and a running Core, and shows the pod in the slices of all
+ * Services that select it. A suspended node has neither pod, Core nor endpoints, and a deleted pod is replaced. With the
+ * kind StatefulSet, it makes the first pod of each StatefulSet instead.
  */
 export class Operator {
   readonly #api: KubeApi;
@@ -84,10 +74,11 @@ export class Operator {
   readonly #namespace: string;
   readonly #place: (namespace: string, pod: string) => Promise<PodPlace>;
   readonly #places = new Map<string, PodPlace>();
-  readonly #created = new Set<string>();
+  /** The pods that it has created, by name. None is ever ready, which agents must not wait for. */
+  readonly #running = new Map<string, ClusterPod>();
   readonly #nodes: Reflector<Workload>;
   readonly #services: Reflector<Service>;
-  readonly #pods: Reflector<Pod>;
+  readonly #pods: Reflector<ClusterPod>;
   readonly #changed = new Notifier();
 
   constructor(options: {
@@ -123,141 +114,62 @@ export class Operator {
   }
 
   async #reconcileForever(signal: AbortSignal): Promise<void> {
+    const slices = new SliceController(this.#api, signal);
+    const showPods = async (): Promise<void> => {
+      for (const service of this.#services.items().values())
+        await slices.sync(withLocalPorts(service), [...this.#running.values()]);
+    };
     for (;;) {
       await this.#changed.wait(systemClock, 60_000, signal);
-      for (const node of this.#nodes.items().values()) await this.#reconcile(node, signal);
-      const wanted = new Set([...this.#nodes.items().values()].map(({ metadata }) => `${metadata.name}-0`));
-      for (const [pod, place] of this.#places)
-        if (!wanted.has(pod)) await this.#removePod(pod, place, signal);
+      for (const [pod, place] of this.#places) {
+        if (!this.#running.has(pod) || (this.#wanted().has(pod) && (await this.#exists(pod, signal))))
+          continue;
+        await this.#deletePod(pod, signal);
+        await showPods();
+        await place.runCore(false);
+      }
+      for (const [pod, workload] of this.#wanted()) {
+        if (!this.#running.has(pod)) await this.#createPod(pod, workload, signal);
+        await showPods();
+      }
     }
   }
 
-  async #reconcile(node: Workload, signal: AbortSignal): Promise<void> {
-    const name = node.metadata.name ?? "";
-    const pod = `${name}-0`;
-    const place = this.#places.get(pod) ?? (await this.#place(this.#namespace, pod));
-    this.#places.set(pod, place);
-    if ("suspended" in node.spec && node.spec.suspended) return this.#removePod(pod, place, signal);
-    const { metadata } =
-      (await this.#findPod(pod, signal)) ?? (await this.#replacePod(node, pod, place, signal));
-    for (const service of this.#services.items().values())
-      if (
-        service.spec?.selector &&
-        matchesSelector(metadata.labels ?? {}, { matchLabels: service.spec.selector })
-      )
-        await this.#createSlice(service, metadata, place, signal);
+  /** The workloads that are not suspended, by the name of their pod. */
+  #wanted(): ReadonlyMap<string, Workload> {
+    const active = [...this.#nodes.items().values()].filter(({ spec }) => !spec?.suspended);
+    return new Map(active.map((workload) => [`${workload.metadata.name}-0`, workload]));
   }
 
-  async #removePod(pod: string, place: PodPlace, signal: AbortSignal): Promise<void> {
-    await this.#remove("v1", "Pod", pod, signal);
-    for (const service of this.#services.items().values())
-      await this.#remove("discovery.k8s.io/v1", "EndpointSlice", sliceName(service, pod), signal);
-    if (this.#created.delete(pod)) await place.runCore(false);
-  }
-
-  /** Undefined if the pod does not exist or is terminating. */
-  async #findPod(name: string, signal: AbortSignal): Promise<Pod | undefined> {
+  /** False for a pod that is terminating. */
+  async #exists(name: string, signal: AbortSignal): Promise<boolean> {
     try {
-      const pod = await this.#api.get<Pod>(
-        { apiVersion: "v1", kind: "Pod", namespace: this.#namespace, name },
-        { signal },
-      );
-      return pod.metadata.deletionTimestamp === undefined ? pod : undefined;
+      const { metadata } = await this.#api.get(this.#reference(name), { signal });
+      return metadata.deletionTimestamp === undefined;
     } catch (error) {
-      if (error instanceof ApiError && error.status === 404) return undefined;
+      if (error instanceof ApiError && error.status === 404) return false;
       throw error;
     }
   }
 
-  async #replacePod(node: Workload, pod: string, place: PodPlace, signal: AbortSignal): Promise<Pod> {
-    if (this.#created.has(pod)) await this.#removePod(pod, place, signal);
+  async #createPod(name: string, workload: Workload, signal: AbortSignal): Promise<void> {
+    const place = this.#places.get(name) ?? (await this.#place(this.#namespace, name));
+    this.#places.set(name, place);
     await place.runCore(true);
-    this.#created.add(pod);
-    const {
-      apiVersion,
-      kind,
-      metadata: { name = "", uid = "" },
-    } = node;
-    const { podLabels, container } = templateOf(node);
-    return this.#api.create<Pod>(
-      {
-        apiVersion: "v1",
-        kind: "Pod",
-        metadata: {
-          namespace: this.#namespace,
-          name: pod,
-          labels: podLabels,
-          ownerReferences: [{ apiVersion, kind, name, uid, controller: true }],
-          annotations: {
-            "peer-discovery.stellar.org/core-http-port": String(place.coreHttpPort),
-            "peer-discovery.stellar.org/core-peer-port": String(place.peerPort),
-            "peer-discovery.stellar.org/health-port": String(place.healthPort),
-          },
-        },
-        spec: {
-          nodeName: this.#node,
-          containers: [
-            {
-              name: container,
-              image: "stellar/stellar-core:27.1.0",
-              ports: [
-                { name: "peer", containerPort: place.peerPort },
-                { name: "http", containerPort: 11626 },
-              ],
-            },
-          ],
-        },
-      },
-      { signal },
-    );
+    const pod = await this.#api.create(localPod(workload, this.#node, place), { signal });
+    this.#running.set(name, runningPod(pod, { ip: place.ip, ready: false }));
   }
 
-  /** Each pod gets its own slice, because the pods share a host and each Core has a different port. */
-  async #createSlice(
-    service: Service,
-    { name: pod = "", uid }: KubeObject["metadata"],
-    place: PodPlace,
-    signal: AbortSignal,
-  ): Promise<void> {
-    await this.#create(
-      {
-        apiVersion: "discovery.k8s.io/v1",
-        kind: "EndpointSlice",
-        metadata: {
-          namespace: this.#namespace,
-          name: sliceName(service, pod),
-          labels: { ...service.metadata.labels, [labels.serviceName]: service.metadata.name ?? "" },
-        },
-        addressType: "IPv4",
-        ports: [{ name: "peer", port: place.peerPort, protocol: "TCP" }],
-        endpoints: [
-          {
-            addresses: [place.ip],
-            conditions: { ready: false, serving: false, terminating: false },
-            targetRef: { kind: "Pod", namespace: this.#namespace, name: pod, uid },
-          },
-        ],
-      } as KubeObject,
-      signal,
-    );
-  }
-
-  async #create(object: KubeObject, signal: AbortSignal): Promise<void> {
+  async #deletePod(name: string, signal: AbortSignal): Promise<void> {
+    this.#running.delete(name);
     try {
-      await this.#api.create(object, { signal });
-    } catch (error) {
-      if (!(error instanceof ApiError && error.reason === "AlreadyExists")) throw error;
-    }
-  }
-
-  async #remove(apiVersion: string, kind: string, name: string, signal: AbortSignal): Promise<void> {
-    try {
-      await this.#api.delete(
-        { apiVersion, kind, namespace: this.#namespace, name },
-        { signal, gracePeriodSeconds: 0 },
-      );
+      await this.#api.delete(this.#reference(name), { signal, gracePeriodSeconds: 0 });
     } catch (error) {
       if (!(error instanceof ApiError && error.status === 404)) throw error;
     }
+  }
+
+  #reference(name: string): ObjectReference {
+    return { apiVersion: "v1", kind: "Pod", namespace: this.#namespace, name };
   }
 }

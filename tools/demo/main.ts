@@ -160,7 +160,10 @@ async function play(report: Report, options: Options): Promise<number> {
     plane = await openPlane(options, directory, report);
     const cores = await openCores(options, directory);
     const place = { namespace: "stellar", dist: folder("../../dist"), directory };
-    cluster = await report.during("until the webhook is ready", LocalCluster.open({ plane, cores, ...place }));
+    cluster = await report.during(
+      "until the webhook is ready",
+      LocalCluster.open({ plane, cores, ...place }),
+    );
     await runSteps(cluster, report, folder("../../examples"));
     await runRolloutStep(cluster, report, folder("../../dist/cli.js"));
     if (options.faults) await runFaults(cluster, report);

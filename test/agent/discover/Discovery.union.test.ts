@@ -11,6 +11,7 @@ import { emptyCluster, provisionSettings } from "../../../testkit/fixtures/empty
 import { objects } from "../../../testkit/fixtures/objects.ts";
 import { readSetup } from "./readSetup.ts";
 import { RunningDiscovery } from "./RunningDiscovery.ts";
+import { runningPod } from "../../../testkit/cluster/workloads.ts";
 
 const { balancer, endpoint, namespace, node, slice } = objects;
 const validator = { "stellar.org/node-type": "Validator" };
@@ -72,7 +73,9 @@ class Scene {
 
   #add(pod: Pick<ClusterPod, "metadata" | "spec">): void {
     this.#addresses += 1;
-    this.pods.push({ apiVersion: "v1", kind: "Pod", ...pod, status: { podIP: `10.0.0.${this.#addresses}` } });
+    this.pods.push(
+      runningPod({ apiVersion: "v1", kind: "Pod", ...pod }, { ip: `10.0.0.${this.#addresses}` }),
+    );
   }
 
   #put(service: Service): void {

@@ -3,8 +3,8 @@ import { parseAllDocuments } from "yaml";
 import { knownPassphrases } from "../../../lib/contract/networks.ts";
 import { type ClusterPod, type KubeObject, objectKey } from "../../../lib/kube/KubeObject.ts";
 import { corePortsOf } from "../../../lib/inject/corePorts.ts";
-import { podOf } from "../../system/examples/podOf.ts";
 import type { CoreModelOptions } from "../../../testkit/core/fake/CoreModel.ts";
+import { podsOf, type Workload } from "../../../testkit/cluster/workloads.ts";
 
 /** Facts from a Core's own configuration. A mistake in a manifest does not change it. */
 export interface CoreFacts extends Pick<
@@ -31,19 +31,6 @@ export interface Manifests {
   readonly quorum?: number;
   /** The chart's values, as the webhook's environment. */
   readonly environment?: Readonly<Record<string, string>>;
-}
-
-type Workload = KubeObject & { readonly spec?: { readonly replicas?: number; readonly network?: string } };
-
-/** The pods that an object's controller creates. */
-export function podsOf(object: Workload): readonly ClusterPod[] {
-  if (object.kind === "Pod") return [object as ClusterPod];
-  const pod = podOf(object);
-  if (!pod) return [];
-  return Array.from({ length: object.spec?.replicas ?? 1 }, (_, index) => ({
-    ...pod,
-    metadata: { ...pod.metadata, name: `${object.metadata.name}-${index}` },
-  }));
 }
 
 /** The objects of a file, by its path in the repository. */

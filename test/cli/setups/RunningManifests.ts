@@ -24,10 +24,11 @@ import { FakeNetwork } from "../../../testkit/core/fake/FakeNetwork.ts";
 import { ModelCoreApi } from "../../../testkit/core/fake/ModelCoreApi.ts";
 import { ModelProbe } from "../../../testkit/core/fake/ModelProbe.ts";
 import { RecordedLog } from "../../../testkit/programs/RecordedLog.ts";
-import { slicesOfService } from "../../../testkit/cluster/slicesOfService.ts";
 import { SeededRandom } from "../../../testkit/time/SeededRandom.ts";
 import { patchPod } from "../../lib/inject/patchPod.ts";
-import { type CoreFacts, podsOf, type Manifests } from "./Manifests.ts";
+import { type CoreFacts, type Manifests } from "./Manifests.ts";
+import { SliceController } from "../../../testkit/cluster/SliceController.ts";
+import { podsOf, runningPod } from "../../../testkit/cluster/workloads.ts";
 
 /** An API server with the chart installed. */
 export interface InstalledServer {
@@ -62,7 +63,7 @@ export class RunningManifests {
   readonly #httpPorts = new Map<CoreModel, number>();
   readonly #agents = new Map<string, Agent>();
   readonly #pods: ClusterPod[] = [];
-  readonly #slices = new Map<string, string>();
+  readonly #slices: SliceController;
   readonly #ending = new AbortController();
   readonly #call = { signal: this.#ending.signal };
   #provisioner: Provisioner | undefined;
@@ -70,6 +71,7 @@ export class RunningManifests {
 
   constructor(server: InstalledServer) {
     this.#server = server;
+    this.#slices = new SliceController(server.api, this.#ending.signal);
     this.#settings = parseWebhookSettings(server.environment, server.version);
   }
 
@@ -209,20 +211,8 @@ export class RunningManifests {
     const { api } = this.#server;
     const { items } = await api.list<Service>({ apiVersion: "v1", kind: "Service" }, this.#call);
     const namespaces = new Set(this.#pods.map(({ metadata }) => metadata.namespace));
-    const services = items.filter(
-      ({ metadata, spec }) => spec?.selector && namespaces.has(metadata.namespace),
-    );
-    for (const slice of services.flatMap((service) => slicesOfService(service, this.#pods))) {
-      if (this.#slices.get(objectKey(slice)) === JSON.stringify(slice)) continue;
-      this.#slices.set(objectKey(slice), JSON.stringify(slice));
-      const {
-        apiVersion,
-        kind,
-        metadata: { name = "", namespace = "" },
-      } = slice;
-      const patch = { type: "apply", body: slice, fieldManager: "endpointslice-controller" } as const;
-      await api.patch({ apiVersion, kind, name, namespace }, patch, this.#call);
-    }
+    for (const service of items)
+      if (namespaces.has(service.metadata.namespace)) await this.#slices.sync(service, this.#pods);
   }
 
   /** The connected pairs of pods, as `a/x b/y`, sorted. */
@@ -315,9 +305,9 @@ export class RunningManifests {
     const created = await api.create(patchPod(pod, decision) as ClusterPod, this.#call);
     const host = (this.#created += 1);
     const ip = `10.0.0.${host}`;
-    const status = { phase: "Running", podIP: ip, podIPs: [{ ip }] };
-    await setStatus(created, status);
-    this.#pods.push({ ...created, status });
+    const running = runningPod(created, { ip });
+    await setStatus(created, running.status ?? {});
+    this.#pods.push(running);
     if (!facts) return;
     const { httpPort, peerPort, passphrase, front, ...more } = facts;
     const address = `${ip}:${peerPort}`;

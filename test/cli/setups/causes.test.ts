@@ -120,7 +120,8 @@ const faults: readonly Fault[] = [
     },
     codes: ["core-not-answering"],
     first: /^v\/core-3: it answered before, and has not since [\d: -]+ UTC/,
-    cure: (cluster, action) => replace(cluster, action.replace(/.*kubectl -n (\S+) delete pod (\S+)$/, "$1/$2")),
+    cure: (cluster, action) =>
+      replace(cluster, action.replace(/.*kubectl -n (\S+) delete pod (\S+)$/, "$1/$2")),
   },
   {
     title: "a Core has a wrong passphrase",

@@ -5,7 +5,8 @@ import { parse, parseAllDocuments } from "yaml";
 import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
 import { mistakesIn, wrongSettingsOf } from "./mistakes.ts";
 import { type Outcome, runInMemory } from "./runInMemory.ts";
-import { type CoreFacts, podsOf, readManifests, manifestsOf, withCores } from "./Manifests.ts";
+import { type CoreFacts, readManifests, manifestsOf, withCores } from "./Manifests.ts";
+import { podsOf } from "../../../testkit/cluster/workloads.ts";
 
 /** A validator of testnet that is set up correctly, so that an example with one Core has a peer to lose. */
 const partner = parseAllDocuments(`

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { labels } from "../../../lib/contract/names.ts";
 import { type KubeObject, objectKey } from "../../../lib/kube/KubeObject.ts";
 import { runInMemory } from "./runInMemory.ts";
 import { readManifests, type Manifests, manifestsOf } from "./Manifests.ts";
+import { operatorLabels } from "../../../testkit/cluster/workloads.ts";
 
 /**
  * One validator with a read replica and both snapshot Jobs, as in Stellar-K8s (read_pool.rs, oci_snapshot.rs). A Job's
@@ -13,12 +13,7 @@ function withHelpers(name: string): Manifests {
   const metadata = { namespace: "stellar", name };
   const spec = { nodeType: "Validator", network: "testnet" };
   const node = { apiVersion: "stellar.org/v1alpha1", kind: "StellarNode", metadata, spec };
-  const own = {
-    "app.kubernetes.io/instance": name,
-    [labels.managedBy]: "stellar-operator",
-    [labels.nodeType]: "Validator",
-    [labels.network]: "testnet",
-  };
+  const own = operatorLabels(node);
   const pod = (podName: string, image: string, restartPolicy: string) =>
     ({
       apiVersion: "v1",
@@ -30,7 +25,12 @@ function withHelpers(name: string): Manifests {
     pod(`${`${job}-`.slice(0, 58)}x7k2p`, "crane", "OnFailure"),
   );
   const replica = pod(`${name}-read-0`, "stellar/stellar-core", "Always");
-  const { objects, cores } = manifestsOf([...readManifests("examples/namespace.yaml"), node, replica, ...jobs]);
+  const { objects, cores } = manifestsOf([
+    ...readManifests("examples/namespace.yaml"),
+    node,
+    replica,
+    ...jobs,
+  ]);
   const withoutCore = new Set(jobs.map(objectKey));
   return { objects, cores: new Map([...cores].filter(([key]) => !withoutCore.has(key))) };
 }

@@ -164,12 +164,14 @@ export const chaosFaults: readonly (readonly [number, Draw])[] = [
   ],
   [
     2,
-    (context) => line(context, "connections lost", (proxy) => proxy.lose(() => context.random.chance(0.7)), false),
+    (context) =>
+      line(context, "connections lost", (proxy) => proxy.lose(() => context.random.chance(0.7)), false),
   ],
   [2, (context) => killed("full disk", context, anyAgent(context), { diskIsFull: true })],
   [
     2,
-    (context) => killed("clock off", context, anyAgent(context), { clockOffset: context.random.pick([-hour, hour]) }),
+    (context) =>
+      killed("clock off", context, anyAgent(context), { clockOffset: context.random.pick([-hour, hour]) }),
   ],
   [
     1,

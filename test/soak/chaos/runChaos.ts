@@ -86,7 +86,10 @@ export async function runChaos(options: ChaosOptions): Promise<ChaosOutcome> {
   }
 }
 
-async function injectFaults(context: FaultContext, options: ChaosOptions): Promise<ReadonlyMap<string, number>> {
+async function injectFaults(
+  context: FaultContext,
+  options: ChaosOptions,
+): Promise<ReadonlyMap<string, number>> {
   const { cluster, random } = context;
   const kinds = new Map<string, number>();
   const ends: Promise<unknown>[] = [];

@@ -1,6 +1,7 @@
 import { knownPassphrases } from "../../../lib/contract/networks.ts";
 import { clusterNames } from "./clusterSettings.ts";
 import { quorum, type ValidatorCore } from "./ValidatorCore.ts";
+import { operatorLabels } from "../../../testkit/cluster/workloads.ts";
 
 interface PodSpec {
   readonly [field: string]: unknown;
@@ -27,19 +28,6 @@ const containerLevel = {
   readOnlyRootFilesystem: true,
   capabilities: { drop: ["ALL"] },
 };
-
-/** The labels that the operator gives a validator's objects. */
-function operatorLabels(name: string): Readonly<Record<string, string>> {
-  return {
-    "app.kubernetes.io/name": "stellar-node",
-    "app.kubernetes.io/instance": name,
-    "app.kubernetes.io/component": "validator",
-    "app.kubernetes.io/managed-by": "stellar-operator",
-    "stellar.org/node-type": "Validator",
-    "stellar-network": "testnet",
-    [clusterNames.label]: "true",
-  };
-}
 
 /** Besides its image, a real Core needs a configuration and a volume that outlives its pod. */
 const realCore = {
@@ -104,24 +92,26 @@ function networkPolicySpec(name: string): object {
 
 /** A validator's StellarNode, and the objects that the operator creates from it. */
 export function validatorObjects({ namespace, name, core, suspended }: ValidatorOptions): readonly object[] {
-  const labels = operatorLabels(name);
+  const ours = { [clusterNames.label]: "true" };
+  const node = {
+    apiVersion: "stellar.org/v1alpha1",
+    kind: "StellarNode",
+    metadata: { namespace, name, labels: { "project-id": "e2e", owner: "e2e", ...ours } },
+    spec: {
+      nodeType: "Validator",
+      network: "testnet",
+      version: "v27.1.0",
+      suspended: suspended === true,
+      validatorConfig: { seedSecretRef: `${name}-seed` },
+    },
+  };
+  const labels = { ...operatorLabels(node), ...ours };
   const metadata = { namespace, name, labels };
   const selector = { "app.kubernetes.io/instance": name };
   const configuration = core.configuration?.(name);
   return [
     ...(configuration === undefined ? [] : [secret(namespace, name, configuration)]),
-    {
-      apiVersion: "stellar.org/v1alpha1",
-      kind: "StellarNode",
-      metadata: { ...metadata, labels: { "project-id": "e2e", owner: "e2e", [clusterNames.label]: "true" } },
-      spec: {
-        nodeType: "Validator",
-        network: "testnet",
-        version: "v27.1.0",
-        suspended: suspended === true,
-        validatorConfig: { seedSecretRef: `${name}-seed` },
-      },
-    },
+    node,
     {
       apiVersion: "networking.k8s.io/v1",
       kind: "NetworkPolicy",

@@ -13,8 +13,9 @@ import { eventually, patience } from "../../../testkit/time/eventually.ts";
 import { patchPod } from "../../lib/inject/patchPod.ts";
 import { gitopsDefinitions } from "./definitions.ts";
 import { listingOf } from "./listingOf.ts";
-import { chartValuesOf, podOf } from "./podOf.ts";
+import { chartValuesOf } from "./chartValuesOf.ts";
 import { type Claims, readExamples } from "./readExamples.ts";
+import { podsOf } from "../../../testkit/cluster/workloads.ts";
 
 const plane = await useControlPlane(import.meta.url, { alone: true });
 
@@ -129,7 +130,7 @@ describe("the examples on a real API server", { skip: plane.skip }, () => {
       for (const { object, claims } of objects) {
         it(`${object.kind} ${object.metadata.name}: comes out as its comment says`, async () => {
           const present = await stored(object);
-          const pod = podOf(present);
+          const [pod] = podsOf(present);
           if (pod) await checkInjection(pod, claims);
           if (pod) checkListing(pod, present, claims);
           const values = chartValuesOf(present);

@@ -8,7 +8,7 @@ import type { InjectionDecision } from "../../../lib/inject/InjectionDecision.ts
 import { parseInjectionSettings } from "../../../lib/inject/injectionSettings.ts";
 import { planInjection } from "../../../lib/inject/planInjection.ts";
 import { listingOf } from "./listingOf.ts";
-import { podOf } from "./podOf.ts";
+import { podOf } from "../../../testkit/cluster/workloads.ts";
 
 type Labels = Readonly<Record<string, string>>;
 
@@ -112,8 +112,8 @@ it("the operator's nodes that are no validators are injected once patched as the
   for (const [index, [, , patch = ""]] of patches.entries()) {
     const { spec } = JSON.parse(patch) as { spec: { template: { metadata: { labels: Labels } } } };
     const pod = podOf(nodes[index] as KubeObject);
-    const labels = { ...pod?.metadata.labels, ...spec.template.metadata.labels };
-    const decision = decide({ ...pod, metadata: { ...pod?.metadata, labels } }, objects[0]);
+    const labels = { ...pod.metadata.labels, ...spec.template.metadata.labels };
+    const decision = decide({ ...pod, metadata: { ...pod.metadata, labels } }, objects[0]);
     assert.match(JSON.stringify(decision), /"name":"CANDIDATE","value":"auto"/);
   }
 });

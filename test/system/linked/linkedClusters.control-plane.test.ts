@@ -64,12 +64,12 @@ describe("three clusters with a validator each", { skip }, () => {
   before(async () => {
     directory = await mkdtemp(join(tmpdir(), "linked-"));
     first = await startControlPlane(second.binaries);
-    const clusters = [first.running, second, third].map((running, index) => {
+    const starting = [first.running, second, third].map((running, index) => {
       const name = clusters[index] ?? "";
       const linkedClusters = clusters.filter((other) => other !== name);
       return LinkedRealCluster.start({ name, running, directory, linkedClusters, cores });
     });
-    [east, north, west] = (await Promise.all(clusters)) as [
+    [east, north, west] = (await Promise.all(starting)) as [
       LinkedRealCluster,
       LinkedRealCluster,
       LinkedRealCluster,

@@ -2,16 +2,18 @@ import { join } from "node:path";
 import { annotations, labels, names } from "../../../lib/contract/names.ts";
 import { knownPassphrases } from "../../../lib/contract/networks.ts";
 import type { Lease } from "../../../lib/kube/election/Lease.ts";
-import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
+import type { ClusterPod, KubeObject } from "../../../lib/kube/KubeObject.ts";
 import { systemClock } from "../../../lib/runtime/Clock.ts";
 import { eventually, longPatience } from "../../../testkit/time/eventually.ts";
 import { FakeNetwork } from "../../../testkit/core/fake/FakeNetwork.ts";
 import { peersObjects } from "../../../testkit/api/peersObjects.ts";
 import { freePort } from "../../../testkit/network/freePort.ts";
-import { Kubelet, type Pod, type RunningAgent } from "../../../testkit/cluster/Kubelet.ts";
+import { Kubelet, type RunningAgent } from "../../../testkit/cluster/Kubelet.ts";
 import type { Plane } from "../../../testkit/cluster/planes.ts";
 import { LocalFakeCore } from "../../../testkit/core/LocalCore.ts";
 import type { Build } from "./releases.ts";
+import { SliceController } from "../../../testkit/cluster/SliceController.ts";
+import { podOf, runningPod, serviceOf } from "../../../testkit/cluster/workloads.ts";
 
 export const namespace = "validators";
 
@@ -30,6 +32,11 @@ export type Name = keyof typeof validators;
 
 export const everyone = Object.keys(validators) as readonly Name[];
 
+function stellarNode(name: Name): KubeObject & { readonly spec: object } {
+  const spec = { nodeType: "Validator", ...validators[name].spec };
+  return { apiVersion: "stellar.org/v1alpha1", kind: "StellarNode", metadata: { namespace, name }, spec };
+}
+
 export interface Validator {
   readonly core: LocalFakeCore;
   readonly agent: RunningAgent;
@@ -38,12 +45,13 @@ export interface Validator {
 }
 
 /**
- * Validators whose agents are of different versions. Stands in for the operator, with a Service for each StellarNode,
- * and the endpoint slice controller. Unlike in a LocalCluster, a new pod gets a new address.
+ * Validators whose agents are of different versions, with a Service for each StellarNode. Unlike in a LocalCluster, the
+ * test decides when a pod is replaced, and the new pod gets a new address.
  */
 export class MixedAgents {
   readonly #plane: Plane;
   readonly #kubelet: Kubelet;
+  readonly #slices: SliceController;
   readonly #network = new FakeNetwork({ quorum: 0 });
   readonly #validators = new Map<Name, Validator>();
   readonly #cores = new Set<LocalFakeCore>();
@@ -55,6 +63,7 @@ export class MixedAgents {
 
   constructor(plane: Plane, directory: string) {
     this.#plane = plane;
+    this.#slices = new SliceController(plane.api, this.signal);
     const program = (): string => this.#program;
     this.#kubelet = new Kubelet({
       api: plane.api,
@@ -84,13 +93,7 @@ export class MixedAgents {
     });
     this.#running = Promise.allSettled([this.#kubelet.run(this.signal)]);
     for (const name of everyone) {
-      const spec = { nodeType: "Validator", ...validators[name].spec };
-      await this.#create({
-        apiVersion: "stellar.org/v1alpha1",
-        kind: "StellarNode",
-        metadata: { namespace, name },
-        spec,
-      });
+      await this.#create(stellarNode(name));
       await this.#createPod(name, build);
     }
   }
@@ -182,51 +185,29 @@ export class MixedAgents {
     });
     this.#cores.add(core);
     await core.start();
-    const metadata = {
-      namespace,
-      name: `${name}-0`,
-      labels: {
-        "app.kubernetes.io/name": "stellar-node",
-        "app.kubernetes.io/instance": name,
-        [labels.nodeType]: "Validator",
-      },
-      annotations: {
-        [annotations.coreHttpPort]: String(core.port),
-        [annotations.healthPort]: String(await freePort()),
-      },
+    const node = stellarNode(name);
+    const pod = podOf(node);
+    const ports = {
+      [annotations.coreHttpPort]: String(core.port),
+      [annotations.healthPort]: String(await freePort()),
     };
-    const containers = [{ name: "stellar-node", image: "stellar/stellar-core:27.1.0" }];
-    const wanted: Pod = { apiVersion: "v1", kind: "Pod", metadata, spec: { nodeName: "node-1", containers } };
+    const wanted: ClusterPod = {
+      ...pod,
+      metadata: { ...pod.metadata, annotations: ports },
+      spec: { containers: [], ...pod.spec, nodeName: "node-1" },
+    };
     // The API server learns of a changed webhook configuration after a delay.
     await eventually("new pods get an agent", longPatience, async () => {
       const tried = await this.#plane.api.create(wanted, { signal: this.signal, dryRun: true });
-      return [...tried.spec.containers, ...(tried.spec.initContainers ?? [])].some(
+      return [...(tried.spec?.containers ?? []), ...(tried.spec?.initContainers ?? [])].some(
         (one) => one.name === names.container,
       );
     });
-    const { uid = "" } = (await this.#create(wanted)).metadata;
-    await this.#showAddress(name, uid);
+    const created = await this.#create(wanted);
+    await this.#slices.sync(serviceOf(node), [runningPod(created, { ip: this.#ip() })]);
     const agent = await eventually(`the agent of ${name} starts`, longPatience, () =>
-      this.#kubelet.agents.get(uid),
+      this.#kubelet.agents.get(created.metadata.uid ?? ""),
     );
     this.#validators.set(name, { agent, core, build });
-  }
-
-  async #showAddress(name: Name, uid: string): Promise<void> {
-    const kind = { apiVersion: "discovery.k8s.io/v1", kind: "EndpointSlice" };
-    const targetRef = { kind: "Pod", namespace, name: `${name}-0`, uid };
-    const endpoints = [{ addresses: [this.#ip()], conditions: { ready: true }, targetRef }];
-    if (this.#validators.has(name)) {
-      await this.#plane.api.patch({ ...kind, namespace, name }, { type: "merge", body: { endpoints } }, this);
-      return;
-    }
-    const metadata = { namespace, name, labels: { [labels.serviceName]: name } };
-    await this.#create({
-      ...kind,
-      metadata,
-      addressType: "IPv4",
-      ports: [{ name: "peer", port: 11625 }],
-      endpoints,
-    });
   }
 }

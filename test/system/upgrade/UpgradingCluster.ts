@@ -48,7 +48,10 @@ export class UpgradingCluster {
     this.fleet = new MixedAgents(this.plane, directory);
   }
 
-  static async play(test: TestContext, scenario: (cluster: UpgradingCluster) => Promise<void>): Promise<void> {
+  static async play(
+    test: TestContext,
+    scenario: (cluster: UpgradingCluster) => Promise<void>,
+  ): Promise<void> {
     const control = await useControlPlane(import.meta.url, { alone: "fresh" });
     if (control.skip) return test.skip(control.skip);
     const directory = await mkdtemp(join(tmpdir(), "upgrade-"));

@@ -1,15 +1,16 @@
 import { Readable } from "node:stream";
 import { setTimeout as pass } from "node:timers/promises";
-import type { ClusterPod, KubeObject } from "../../../lib/kube/KubeObject.ts";
+import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
 import { objects } from "../../../testkit/fixtures/objects.ts";
 import { fleetAddress } from "../../../testkit/cluster/NumberedValidators.ts";
 import { neverAborted } from "../../../testkit/api/neverAborted.ts";
-import { slicesOfService } from "../../../testkit/cluster/slicesOfService.ts";
 import { emptyCluster, provisionSettings } from "../../../testkit/fixtures/emptyCluster.ts";
 import { planServices } from "../../../webhook/provision/plan/planServices.ts";
 import type { Figure } from "../../report/Figure.ts";
 import { type BenchServer, onServer } from "../server/openServer.ts";
 import { MeasuredAgent } from "./MeasuredAgent.ts";
+import { SliceController } from "../../../testkit/cluster/SliceController.ts";
+import { runningPod } from "../../../testkit/cluster/workloads.ts";
 
 const part = "scale";
 const call = { signal: neverAborted };
@@ -42,20 +43,19 @@ async function moveEndpoint(
   await api.patch(slice, { type: "json", body }, call);
 }
 
-/** The slices of the provisioner's two Services for so many pods. These state their network, as no probe reaches them. */
-function slicesOfValidators(count: number): readonly KubeObject[] {
-  const bare = range(count).map((index): ClusterPod => ({
-    apiVersion: "v1",
-    kind: "Pod",
-    metadata: {
-      namespace,
-      name: `v${index}-0`,
-      labels: { "stellar.org/node-type": "Validator", "stellar-network": "testnet" },
-    },
-    status: { podIP: fleetAddress(index, 0) },
-  }));
-  const actions = planServices({ ...emptyCluster, namespaces: [namespace], bare }, provisionSettings);
-  return actions.flatMap(({ object }) => slicesOfService(object, bare));
+/** Writes the slices of the provisioner's two Services for so many pods. These state their network, as no probe reaches them. */
+async function listValidators({ api }: BenchServer, count: number): Promise<void> {
+  const labels = { "stellar.org/node-type": "Validator", "stellar-network": "testnet" };
+  const bare = range(count).map((index) => {
+    const pod = { apiVersion: "v1", kind: "Pod", metadata: { namespace, name: `v${index}-0`, labels } };
+    return runningPod(pod, { ip: fleetAddress(index, 0) });
+  });
+  const slices = new SliceController(api);
+  for (const { object } of planServices(
+    { ...emptyCluster, namespaces: [namespace], bare },
+    provisionSettings,
+  ))
+    await slices.sync(object, bare);
 }
 
 function nodesOf(count: number): readonly KubeObject[] {
@@ -102,7 +102,10 @@ async function measureUnrelated(
     busy,
     range(unrelated.slices).map((slice) => unrelatedSlice(slice)),
   );
-  for (const server of [empty, busy]) await createAll(server, [...nodesOf(3), ...slicesOfValidators(3)]);
+  for (const server of [empty, busy]) {
+    await createAll(server, nodesOf(3));
+    await listValidators(server, 3);
+  }
   const agents = await Promise.all([empty, busy].map((server) => MeasuredAgent.start(server, 3)));
   try {
     const rate = await churn(busy, seconds);
@@ -128,12 +131,7 @@ async function measureUnrelated(
 
 /** Milliseconds of the agent's processor time, in all its threads, for one validator that moves away or back. */
 async function measureChange(server: BenchServer, validators: number): Promise<number> {
-  for (const slice of slicesOfValidators(validators))
-    await server.api.patch(
-      { apiVersion: slice.apiVersion, kind: slice.kind, namespace, name: slice.metadata.name ?? "" },
-      { type: "apply", body: slice, fieldManager: "bench", force: true },
-      call,
-    );
+  await listValidators(server, validators);
   const agent = await MeasuredAgent.start(server, validators);
   try {
     let before = 0;
@@ -141,7 +139,7 @@ async function measureChange(server: BenchServer, validators: number): Promise<n
       if (turn === changes.warmUp) before = await agent.program.processorTime();
       const address = fleetAddress(5, (turn + 1) % 2);
       await Promise.all(
-        ["stellar-validators-x0", "stellar-validators-2-x0"].map((name) =>
+        ["stellar-validators-x1", "stellar-validators-2-x1"].map((name) =>
           moveEndpoint(server, name, 5, address),
         ),
       );
