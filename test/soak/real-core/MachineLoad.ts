@@ -24,7 +24,7 @@ export class MachineLoad {
   /** Describes the load since `measure` was called. */
   async describe(): Promise<string> {
     const { user, system } = process.cpuUsage(this.#own);
-    return `${await this.describeWaiting()}; agents and test used ${this.#percent(user + system)}`;
+    return `${await this.describeWaiting()}; the test itself used ${this.#percent(user + system)}`;
   }
 
   /** The part that concerns the whole machine. */

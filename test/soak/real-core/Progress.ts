@@ -28,13 +28,13 @@ export class Progress {
   async until<T>(
     what: string,
     within: number,
-    check: () => T | undefined | false,
+    check: () => T | undefined | false | Promise<T | undefined | false>,
     progress: () => string = () => "",
   ): Promise<T> {
     const waited = this.#waiting(what, progress);
     const end = performance.now() + within;
     for (;;) {
-      const found = check();
+      const found = await check();
       if (found !== undefined && found !== false) return found;
       if (performance.now() > end)
         throw new Error(`not within ${within / 1_000} s: ${what} ${progress()}`.trimEnd());

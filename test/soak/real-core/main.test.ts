@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { it } from "node:test";
 import { comparisons } from "./comparison/comparisons.ts";
-import { scenarios } from "./scenarios.ts";
+import { scenarios } from "./loopback/scenarios.ts";
 
 const program = fileURLToPath(new URL("main.ts", import.meta.url));
 

@@ -5,20 +5,17 @@ import { parseArgs } from "node:util";
 import { bundleProgram } from "../../../tools/build/bundleProgram.ts";
 import { runCommand } from "../../../testkit/process/runCommand.ts";
 import { comparisons } from "./comparison/comparisons.ts";
-import { countFailed, renderOutcomes } from "./comparison/Row.ts";
+import { countFailed, type Outcome, renderOutcomes } from "./Row.ts";
 import { findObstacle, runIsolated } from "./comparison/runIsolated.ts";
-import { RequestAudit } from "./RequestAudit.ts";
-import { type Finding, Findings, renderTable } from "./Findings.ts";
-import { MachineLoad } from "./MachineLoad.ts";
-import { scenarios } from "./scenarios.ts";
-import { type Scenario, Scene, type SceneOptions } from "./Scene.ts";
+import { scenarios } from "./loopback/scenarios.ts";
+import { playScenarios } from "./loopback/playScenarios.ts";
 
 /** `npm run test:core`: runs agents with real Cores, if stellar-core is available. */
 
-/** Each world takes one of 255 subnets. */
+/** Each network of a comparison takes one of 255 subnets. */
 const maxRuns = 6;
 
-function list(group: readonly Pick<Scenario, "name" | "title">[]): string {
+function list(group: readonly { readonly name: string; readonly title: string }[]): string {
   return group.map(({ name, title }) => `  ${name.padEnd(17)} ${title}`).join("\n");
 }
 
@@ -30,7 +27,7 @@ left out.
 
   --only NAME   this scenario or group alone; may be given more than once
   --runs N      how often each comparison is played, 1 to ${maxRuns} (default 3)
-  --agent FILE  the built agent to compare, such as a release's dist/agent.js (default: built from this tree)
+  --agent FILE  the built agent to run, such as a release's dist/agent.js (default: built from this tree)
   --keep        leave Cores' folders and agents' logs there when all held, too
   --help        this text
 
@@ -75,48 +72,6 @@ function readOptions(): Options | string {
   }
 }
 
-/** Runs one scenario and returns its findings, even if it fails. */
-async function playOne(
-  { play, title }: Scenario,
-  audit: RequestAudit,
-  options: SceneOptions,
-): Promise<readonly Finding[]> {
-  options.write(`\n${options.name}: ${title}`);
-  const scene = new Scene(options);
-  try {
-    await play(scene);
-  } catch (error) {
-    if (!options.signal.aborted) scene.find.failed(error);
-  } finally {
-    await scene.close(audit);
-  }
-  return scene.find.all;
-}
-
-/** Runs the scenarios one at a time, then checks the agents' requests to Cores across all of them. */
-async function playAll(
-  chosen: readonly Scenario[],
-  options: Omit<SceneOptions, "name">,
-): Promise<readonly Finding[]> {
-  const { directory, signal, write } = options;
-  const findings: Finding[] = [];
-  const audit = new RequestAudit();
-  const load = await MachineLoad.measure();
-  for (const scenario of chosen) {
-    if (signal.aborted) return findings;
-    const { name } = scenario;
-    findings.push(
-      ...(await playOne(scenario, audit, { ...options, name, directory: join(directory, name) })),
-    );
-  }
-  if (signal.aborted) return findings;
-  write("\nin all:");
-  const all = new Findings("in all", (line) => write(`            ${line}`));
-  audit.check(all);
-  all.record("the machine meanwhile", await load.describe());
-  return [...findings, ...all.all];
-}
-
 /** Aborts on the first SIGINT or SIGTERM. On the second, the process exits immediately but still kills the Cores. */
 function interruption(): AbortSignal {
   const controller = new AbortController();
@@ -148,17 +103,17 @@ async function play(binary: string, { agent: built, keep, only, runs }: Options)
   const signal = interruption();
   const directory = await mkdtemp(join(tmpdir(), "real-core-"));
   const write = (line: string): void => void process.stdout.write(`${line}\n`);
+  const agent = await freezeAgent(directory, built);
   let failed = 0;
-  if (names.length > 0) {
-    write(`comparison: ${names.join(", ")}. Logs are in ${directory}`);
-    const agent = await freezeAgent(directory, built);
-    const outcomes = await runIsolated({ names, runs, binary, agent, directory }, signal);
+  const report = (outcomes: readonly Outcome[]): void => {
     if (outcomes.length > 0) write(`\n${renderOutcomes(outcomes)}`);
     failed += countFailed(outcomes);
+  };
+  if (names.length > 0) {
+    write(`comparison: ${names.join(", ")}. Logs are in ${directory}`);
+    report(await runIsolated({ names, runs, binary, agent, directory }, signal));
   }
-  const findings = chosen.length > 0 ? await playAll(chosen, { binary, directory, write, signal }) : [];
-  if (findings.length > 0) write(`\n${renderTable(findings)}`);
-  failed += findings.filter(({ held }) => !held).length;
+  if (chosen.length > 0) report(await playScenarios(chosen, { binary, agent, directory, write, signal }));
   if (keep || failed > 0) write(`\nCores and agents' logs are in ${directory}`);
   else await rm(directory, { recursive: true, force: true, maxRetries: 5 });
   if (signal.aborted) return 130;

@@ -20,10 +20,9 @@ interface Answer {
   };
 }
 
-/** Requests `/info` from the Core at this base URL. Rejects on timeout. */
-export async function askInfo(url: string, within: number): Promise<CoreState> {
-  const answer = await fetch(`${url}/info`, { signal: AbortSignal.timeout(within) });
-  const { info } = (await answer.json()) as Answer;
+/** Reads Core's answer to `/info`. An empty one reads like that of a Core that boots. */
+export function readState(body: string): CoreState {
+  const { info } = JSON.parse(body || "{}") as Answer;
   return {
     state: info?.state ?? "",
     ledger: info?.ledger?.num ?? 0,
@@ -120,7 +119,10 @@ export class CoreRecorder {
       const complaint = this.#lastPeers.includes(peer) ? { complaint: `${peer} was connected` } : {};
       const unknown = { state: "", ledger: NaN, ledgerAgeSeconds: NaN, authenticatedPeers: NaN };
       this.requests.push({ at, target, ...unknown, ...complaint });
-    } else if (isReload(target)) this.requests.push({ at, target, ...(await askInfo(this.#core, patience)) });
+    } else if (isReload(target)) {
+      const info = await this.#ask("/info");
+      this.requests.push({ at, target, ...readState(await info.text()) });
+    }
   }
 
   async #ask(target: string): Promise<Response> {

@@ -1,13 +1,16 @@
-import { type ChildProcess, spawn } from "node:child_process";
+import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
-import { glob, mkdir, open, readFile, writeFile } from "node:fs/promises";
+import { glob, mkdir, readFile, writeFile } from "node:fs/promises";
+import { connect } from "node:net";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
+import { text } from "node:stream/consumers";
 import { eventually } from "../../time/eventually.ts";
 import { runCommand } from "../../process/runCommand.ts";
 import type { LocalCore } from "../LocalCore.ts";
 import { coreConfiguration, type CoreConfiguration } from "./coreConfiguration.ts";
-import { askInfo, CoreRecorder, type CoreState, type RecordedRequest } from "./CoreRecorder.ts";
+import { CoreRecorder, type CoreState, readState, type RecordedRequest } from "./CoreRecorder.ts";
+import { hasEnded, type Host } from "./Host.ts";
 
 /**
  * Empties a stopped Core's peer table, and resolves with the number of peers removed. Since version 26, the table is in
@@ -33,158 +36,133 @@ interface RealCoreOptions {
   readonly binary: string;
   /** For its configuration, database and log. */
   readonly directory: string;
-  /** The port on 127.0.0.1 of the proxy that records requests to its admin HTTP. */
-  readonly port: number;
   readonly configuration: CoreConfiguration;
-  /** Whether config-reloads are accepted in Core's place. */
-  readonly acceptsReloads?: boolean;
-  /** An address of this machine. */
-  readonly host?: string;
+  /** Where `start` runs it. */
+  readonly host?: Host;
+  /** For a Core on this machine: a proxy on 127.0.0.1 that records the requests to its admin HTTP. */
+  readonly recorder?: { readonly port: number; readonly acceptsReloads: boolean };
 }
 
-interface PeerList {
-  readonly inbound: readonly { readonly address: string }[] | null;
-  readonly outbound: readonly { readonly address: string }[] | null;
+interface Peer {
+  readonly id: string;
+  readonly address: string;
 }
 
-const running = new Set<ChildProcess>();
+/** Authenticated peers. */
+export interface Peers {
+  readonly inbound: readonly Peer[];
+  readonly outbound: readonly Peer[];
+}
 
-process.once("exit", () => {
-  for (const child of running) child.kill("SIGKILL");
-});
+interface PeersAnswer {
+  readonly authenticated_peers?: Record<keyof Peers, readonly Peer[] | null>;
+}
 
-/** Milliseconds. Twelve Cores start slowly on two busy CPUs. */
-const startWithin = 60_000;
+/** Twelve Cores start slowly on two busy CPUs. */
+const startWithinMs = 60_000;
 
-const stopWithin = 10_000;
+const answerWithinMs = 10_000;
 
 const file = "stellar-core.cfg";
 
-/** A build without spdlog writes to standard output whatever LOG_FILE_PATH says. */
-const logs = ["output", "stellar-core.log"];
+const logFile = "core.log";
 
-/** A real stellar-core process with its own folder. It exits on `stop` or when this process exits. */
+/**
+ * A real stellar-core's folder, and its process on one host after another. It reads Core's answers without the agent's
+ * code, so that a fault there can't hide itself.
+ */
 export class RealCore implements LocalCore {
+  /** The port on which its agent asks it: the recorder's, if there is one. */
   readonly port: number;
-  readonly #options: RealCoreOptions;
-  readonly #url: string;
-  readonly #recorder: CoreRecorder;
+  readonly directory: string;
+  readonly #binary: string;
+  readonly #recorder: CoreRecorder | undefined;
   #configuration: CoreConfiguration;
+  #host: Host | undefined;
   #child: ChildProcess | undefined;
   #paused = false;
-  readonly #crashes: string[] = [];
 
-  private constructor(options: RealCoreOptions) {
-    const { acceptsReloads = false, configuration, port } = options;
-    const { httpPort } = configuration;
-    this.#options = options;
-    this.#url = `http://127.0.0.1:${httpPort}`;
+  private constructor({ binary, configuration, directory, host, recorder }: RealCoreOptions) {
+    this.port = recorder?.port ?? configuration.httpPort;
+    this.directory = directory;
+    this.#binary = binary;
+    this.#recorder = recorder && new CoreRecorder({ ...recorder, corePort: configuration.httpPort });
     this.#configuration = configuration;
-    this.port = port;
-    this.#recorder = new CoreRecorder({ port, corePort: httpPort, acceptsReloads });
+    this.#host = host;
   }
 
   /** Writes its configuration and an empty database. */
   static async create(options: RealCoreOptions): Promise<RealCore> {
     const core = new RealCore(options);
     await mkdir(options.directory, { recursive: true });
-    await core.#configure();
+    await core.reconfigure({});
     await runCommand([options.binary, "--conf", file, "new-db"], { cwd: options.directory });
     return core;
   }
 
-  /** Core listens for peers on all addresses, so validators on one machine need different ports. */
+  /** Where it runs, or last did. */
+  get host(): Host {
+    if (!this.#host) throw new Error("Core has no host yet");
+    return this.#host;
+  }
+
+  /** Core listens for peers on all addresses, so Cores on one machine need different ports. */
   get address(): string {
-    return `${this.#options.host ?? "127.0.0.1"}:${this.peerPort}`;
+    return `${this.host.ip}:${this.peerPort}`;
   }
 
   get peerPort(): number {
     return this.#configuration.peerPort;
   }
 
-  get publicKey(): string {
+  /** Its node id. */
+  get key(): string {
     return this.#configuration.identity.publicKey;
   }
 
+  /** None without a recorder. */
   get requests(): readonly RecordedRequest[] {
-    return this.#recorder.requests;
+    return this.#recorder?.requests ?? [];
   }
 
-  /** The time of the agent's last request, in milliseconds of performance.now(). */
+  /** The time of the last request to its recorder, in milliseconds of performance.now(). */
   get askedAt(): number {
-    return this.#recorder.askedAt;
+    return this.#recorder?.askedAt ?? -Infinity;
   }
 
-  /** True if it is running and not paused. */
+  /** True if it was started, and neither stopped nor paused. */
   get active(): boolean {
     return this.#child !== undefined && !this.#paused;
   }
 
-  /** Counts Core's log errors about dialing a peer that it already had (OverlayManagerImpl::connectToImpl, v27.1.0). */
-  async countRedundantDials(): Promise<number> {
-    const { directory } = this.#options;
-    const texts = await Promise.all(
-      logs.map((log) => readFile(join(directory, log), "utf8").catch(() => "")),
-    );
-    return texts.join().split("to a node we're already connected to").length - 1;
+  /** Starts its process on this host, and waits for nothing. */
+  launch(host: Host): ChildProcess {
+    const { directory } = this;
+    const command = [this.#binary, "--conf", file, "--console", "run"];
+    this.#host = host;
+    this.#child = host.run({ command, directory, log: join(directory, logFile), environment: process.env });
+    return this.#child;
   }
 
-  /** The exit codes and signals of its unexpected exits. */
-  get crashes(): readonly string[] {
-    return this.#crashes;
-  }
-
-  /** Returns its reported state. Rejects if it does not respond. */
-  async info(within = 5_000): Promise<CoreState> {
-    return askInfo(this.#url, within);
-  }
-
-  async connected(within = 5_000): Promise<readonly string[]> {
-    if (!this.#child) return [];
-    const answer = await fetch(`${this.#url}/peers`, { signal: AbortSignal.timeout(within) });
-    const { authenticated_peers: peers } = (await answer.json()) as {
-      readonly authenticated_peers: PeerList;
-    };
-    return [...(peers.inbound ?? []), ...(peers.outbound ?? [])].map(({ address }) => address);
-  }
-
-  /** Resolves once it answers. */
+  /** Starts or restarts it on its host, and resolves once it answers. Only then does its recorder listen. */
   async start(): Promise<void> {
     await this.stop();
-    const { binary, directory } = this.#options;
-    const output = await open(join(directory, "output"), "a");
-    const child = spawn(binary, ["--conf", file, "run"], {
-      cwd: directory,
-      stdio: ["ignore", output.fd, output.fd],
-    });
-    running.add(child);
-    child.once("exit", (code, signal) => {
-      running.delete(child);
-      if (this.#child === child) this.#crashes.push(String(code ?? signal));
-    });
-    this.#child = child;
-    await output.close();
-    const met = await eventually("Core answers", startWithin, async () => {
-      if (hasEnded(child)) return "its end";
-      return (await fetch(`${this.#url}/info`, { signal: AbortSignal.timeout(1_000) })).ok && "an answer";
-    });
-    if (met === "its end") throw new Error(`Core ended with ${child.exitCode ?? child.signalCode}`);
-    await this.#recorder.open();
+    const child = this.launch(this.host);
+    await eventually(
+      "Core answers",
+      startWithinMs,
+      async () => hasEnded(child) || (await this.#ask("/info", 1_000)) !== "",
+    );
+    if (hasEnded(child)) throw new Error(`Core ended with ${child.exitCode ?? child.signalCode}`);
+    await this.#recorder?.open();
   }
 
-  /** Sends SIGTERM, then SIGKILL if Core does not exit, as the kubelet does. */
   async stop(): Promise<void> {
     const child = this.#child;
+    this.resume();
     this.#child = undefined;
-    await this.#recorder.close();
-    if (!child || hasEnded(child)) return;
-    const ended = once(child, "exit");
-    child.kill("SIGTERM");
-    if (this.#paused) child.kill("SIGCONT");
-    this.#paused = false;
-    const last = setTimeout(() => child.kill("SIGKILL"), stopWithin);
-    await ended;
-    clearTimeout(last);
+    await this.#recorder?.close();
+    if (child) await this.host.stopPrograms([child]);
   }
 
   /** SIGSTOP: its sockets stay open, and it does not answer. */
@@ -200,21 +178,74 @@ export class RealCore implements LocalCore {
 
   /** Empties the stopped Core's peer table, and resolves with the number of peers removed. */
   async forgetPeers(): Promise<number> {
-    return emptyPeerTable(this.#options.directory);
+    return emptyPeerTable(this.directory);
   }
 
   /** Changes its configuration, effective at the next start. */
   async reconfigure(change: Partial<CoreConfiguration>): Promise<void> {
     this.#configuration = { ...this.#configuration, ...change };
-    await this.#configure();
+    await writeFile(join(this.directory, file), coreConfiguration(this.#configuration), { mode: 0o600 });
   }
 
-  async #configure(): Promise<void> {
-    const text = coreConfiguration(this.#configuration);
-    await writeFile(join(this.#options.directory, file), text, { mode: 0o600 });
+  /** The state is empty and the ledger 0 while it is down, boots or does not answer in time. */
+  async info(withinMs = answerWithinMs): Promise<CoreState> {
+    return readState(await this.#ask("/info", withinMs).catch(() => ""));
+  }
+
+  /** None while it is down, boots or does not answer in time. */
+  async peers(): Promise<Peers> {
+    return readPeers(await this.#ask("/peers?fullkeys=true").catch(() => ""));
+  }
+
+  /** Unlike `peers`, it rejects if a started Core does not answer. */
+  async connected(withinMs = answerWithinMs): Promise<readonly string[]> {
+    if (!this.#child) return [];
+    const { inbound, outbound } = readPeers(await this.#ask("/peers", withinMs));
+    return [...inbound, ...outbound].map(({ address }) => address);
+  }
+
+  /** Whether it shows this Core among its authenticated peers. */
+  async hasPeer({ key }: RealCore): Promise<boolean> {
+    const { inbound, outbound } = await this.peers();
+    return [...inbound, ...outbound].some(({ id }) => id === key);
+  }
+
+  async dial(address: string): Promise<void> {
+    await this.#ask(`/connect?peer=${address.replace(":", "&port=")}`);
+  }
+
+  /** The matching lines of its log, from all its starts. */
+  async logged(pattern: RegExp): Promise<readonly string[]> {
+    const log = await readFile(join(this.directory, logFile), "utf8").catch((error: unknown) => {
+      if ((error as NodeJS.ErrnoException).code !== "ENOENT") throw error;
+      return "";
+    });
+    return log.split("\n").filter((line) => pattern.test(line));
+  }
+
+  /** Counts the peers that it dropped on `/droppeer` (CommandHandler::dropPeer, v27.1.0). */
+  async drops(): Promise<number> {
+    return (await this.logged(/Dropping peer .*dropped by user/)).length;
+  }
+
+  /** Counts its errors about dialing a peer that it already had (OverlayManagerImpl::connectToImpl, v27.1.0). */
+  async redundantDials(): Promise<number> {
+    return (await this.logged(/to a node we're already connected to/)).length;
+  }
+
+  /** The body of its answer to an admin command, past the recorder. Empty if a Core that stops closes the connection. */
+  async #ask(command: string, withinMs = answerWithinMs): Promise<string> {
+    const { httpPort: port, publicHttp } = this.#configuration;
+    const host = publicHttp ? this.host.ip : "127.0.0.1";
+    const socket = connect({ host, port, signal: AbortSignal.timeout(withinMs) });
+    await once(socket, "connect");
+    socket.write(`GET ${command} HTTP/1.0\r\n\r\n`);
+    const answer = await text(socket);
+    return answer.slice(answer.indexOf("\r\n\r\n") + 4);
   }
 }
 
-function hasEnded(child: ChildProcess): boolean {
-  return child.exitCode !== null || child.signalCode !== null;
+function readPeers(body: string): Peers {
+  const { authenticated_peers: peers } = JSON.parse(body || "{}") as PeersAnswer;
+  return { inbound: peers?.inbound ?? [], outbound: peers?.outbound ?? [] };
 }

@@ -5,6 +5,7 @@ import type { LocalCores } from "../LocalCore.ts";
 import { type CoreIdentity, makeCoreIdentity } from "./coreConfiguration.ts";
 import { RealCore } from "./RealCore.ts";
 import { freePort } from "../../network/freePort.ts";
+import { Host } from "./Host.ts";
 
 export interface RealCoresOptions {
   readonly binary: string;
@@ -51,7 +52,8 @@ export class RealCores implements LocalCores<RealCore> {
     return RealCore.create({
       binary,
       directory: join(directory, pod),
-      port: await freePort(),
+      host: new Host(host),
+      recorder: { port: await freePort(), acceptsReloads },
       configuration: {
         identity: this.#quorum.get(pod) ?? makeCoreIdentity(pod),
         quorum: [...this.#quorum.values()],
@@ -60,10 +62,7 @@ export class RealCores implements LocalCores<RealCore> {
         passphrase,
         httpPort: await freePort(),
         peerPort: await freePort(),
-        logFile: "stellar-core.log",
       },
-      acceptsReloads,
-      ...(host !== undefined && { host }),
     });
   }
 }

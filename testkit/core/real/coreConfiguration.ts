@@ -37,8 +37,6 @@ export interface CoreConfiguration {
   readonly watcher?: boolean;
   /** Serves the admin HTTP on all addresses. Only for a Core in a private network namespace. */
   readonly publicHttp?: boolean;
-  /** Defaults to standard output. */
-  readonly logFile?: string;
 }
 
 /**
@@ -48,7 +46,7 @@ export interface CoreConfiguration {
  */
 export function coreConfiguration(configuration: CoreConfiguration): string {
   const { identity, passphrase, httpPort, peerPort } = configuration;
-  const { remembers = 100, logFile = "" } = configuration;
+  const { remembers = 100 } = configuration;
   const { knownPeers = [], publicHttp = false, watcher = false } = configuration;
   const optional = Object.entries({
     TARGET_PEER_CONNECTIONS: configuration.outboundSlots,
@@ -65,7 +63,7 @@ NODE_SEED="${identity.seed} ${identity.name}"
 NODE_IS_VALIDATOR=${!watcher}
 NODE_HOME_DOMAIN=""
 DATABASE="sqlite3://stellar.db"
-LOG_FILE_PATH="${logFile}"
+LOG_FILE_PATH=""
 BUCKET_DIR_PATH="buckets"
 NTP_DRIFT_CHECK_SERVER=""
 UNSAFE_QUORUM=true

@@ -1,13 +1,13 @@
-import type { Row } from "./Row.ts";
-import type { World } from "./World.ts";
+import type { Row } from "../Row.ts";
+import type { RoutedNetwork } from "./RoutedNetwork.ts";
 
 /**
- * Plays one side of a comparison in a new world for each run, and resolves with the results in the order of runs.
- * `weight` says for how many ordinary worlds the start of one of these counts: the next world waits that much longer.
+ * Plays one side of a comparison in a new network for each run, and resolves with the results in the order of runs.
+ * `weight` says for how many ordinary networks the start of one of these counts: the next network waits that much longer.
  */
 export type Repeat = <Result>(
   side: string,
-  play: (world: World) => Promise<Result>,
+  play: (network: RoutedNetwork) => Promise<Result>,
   weight?: number,
 ) => Promise<readonly Result[]>;
 

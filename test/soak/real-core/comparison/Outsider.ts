@@ -1,25 +1,25 @@
 import { eventually } from "../../../../testkit/time/eventually.ts";
-import type { Host } from "./Host.ts";
-import { type HostedCore, peerPort } from "./HostedCore.ts";
 import type { Router } from "./Router.ts";
+import type { Host } from "../../../../testkit/core/real/Host.ts";
+import type { RealCore } from "../../../../testkit/core/real/RealCore.ts";
 
 /** A validator on a machine outside the cluster. It keeps its address, and has no agent. */
 export class Outsider {
-  readonly core: HostedCore;
+  readonly core: RealCore;
   /** Known before it starts. */
   readonly address: string;
   readonly #host: Host;
   readonly #router: Router;
 
-  constructor(core: HostedCore, host: Host, router: Router) {
+  constructor(core: RealCore, host: Host, router: Router) {
     this.core = core;
-    this.address = `${host.ip}:${peerPort}`;
+    this.address = `${host.ip}:${core.peerPort}`;
     this.#host = host;
     this.#router = router;
   }
 
   start(): void {
-    this.core.start(this.#host);
+    this.core.launch(this.#host);
   }
 
   /**

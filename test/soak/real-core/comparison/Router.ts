@@ -2,10 +2,10 @@ import { open, writeFile } from "node:fs/promises";
 import { networkInterfaces } from "node:os";
 import { join } from "node:path";
 import { runCommand } from "../../../../testkit/process/runCommand.ts";
-import { Host, routerAddress } from "./Host.ts";
+import { RoutedHost, routerAddress } from "./RoutedHost.ts";
 
 /**
- * The first two bytes of each kind of address. The third is the world's number. Core takes 198.18.0.0/15, which is
+ * The first two bytes of each kind of address. The third is the network's number. Core takes 198.18.0.0/15, which is
  * reserved for benchmarks (RFC 2544), for public, and shares such addresses with its peers.
  */
 export const ranges = { pod: "10.244", service: "10.96", publicPeer: "198.18", caller: "198.19" } as const;
@@ -59,9 +59,9 @@ export class Router {
     return new Router(join(directory, "hosts"));
   }
 
-  addHost(ip: string): Promise<Host> {
+  addHost(ip: string): Promise<RoutedHost> {
     this.#links += 1;
-    return Host.open(ip, `host${this.#links}`);
+    return RoutedHost.open(ip, `host${this.#links}`);
   }
 
   /** Sends new connections to a Service's address to `backend`, or refuses them if there is none. */

@@ -1,21 +1,25 @@
-import type { ValidatorPod } from "./ValidatorPod.ts";
-import type { World } from "./World.ts";
+import type { ValidatorPod } from "../ValidatorPod.ts";
+import type { RoutedNetwork } from "./RoutedNetwork.ts";
 
 /** Actions and queries on several validators' Cores at once. */
 
 /** Starts them half a second apart. In the same instant, two would dial each other, refuse both calls, and back off. */
 export async function startCores(
-  world: World,
-  validators: readonly ValidatorPod[] = world.validators,
+  network: RoutedNetwork,
+  validators: readonly ValidatorPod[] = network.validators,
 ): Promise<void> {
   for (const [index, validator] of validators.entries()) {
-    if (index > 0) await world.pass(0.5);
+    if (index > 0) await network.pass(0.5);
     validator.startCore();
   }
 }
 
-export async function slotsFill(world: World, slots: number, validators = world.validators): Promise<void> {
-  await world.until(`the ${slots} outbound slots are full`, async () => {
+export async function slotsFill(
+  network: RoutedNetwork,
+  slots: number,
+  validators = network.validators,
+): Promise<void> {
+  await network.until(`the ${slots} outbound slots are full`, async () => {
     const all = await Promise.all(validators.map(({ core }) => core.peers()));
     return all.every(({ outbound }) => outbound.length === slots);
   });
@@ -28,21 +32,21 @@ export function ledgers(validators: readonly ValidatorPod[]): Promise<readonly n
 
 /** Resolves with the number of the next ledger, as soon as all these validators have closed it. */
 export async function nextLedger(
-  world: World,
-  validators: readonly ValidatorPod[] = world.validators,
+  network: RoutedNetwork,
+  validators: readonly ValidatorPod[] = network.validators,
 ): Promise<number> {
   const next = Math.max(1, ...(await ledgers(validators))) + 1;
-  await world.until(`ledger ${next} closes`, async () => Math.min(...(await ledgers(validators))) >= next);
+  await network.until(`ledger ${next} closes`, async () => Math.min(...(await ledgers(validators))) >= next);
   return next;
 }
 
 /** How many peers each validator's Core has been told to drop, by its own log. */
-export function drops({ validators }: World): Promise<readonly number[]> {
+export function drops({ validators }: RoutedNetwork): Promise<readonly number[]> {
   return Promise.all(validators.map(({ core }) => core.drops()));
 }
 
 /** The fewest outbound connections that any validator has to public peers. */
-export async function fewestPublicPeers({ validators }: World): Promise<number> {
+export async function fewestPublicPeers({ validators }: RoutedNetwork): Promise<number> {
   const keys = new Set(validators.map(({ core }) => core.key));
   const all = await Promise.all(validators.map(({ core }) => core.peers()));
   return Math.min(...all.map(({ outbound }) => outbound.filter(({ id }) => !keys.has(id)).length));

@@ -1,6 +1,6 @@
 import { MachineLoad } from "../MachineLoad.ts";
 import { Progress } from "../Progress.ts";
-import { Arena } from "./Arena.ts";
+import { ComparisonScheduler } from "./ComparisonScheduler.ts";
 import { comparisons } from "./comparisons.ts";
 import { Router } from "./Router.ts";
 import type { Order } from "./runIsolated.ts";
@@ -17,9 +17,14 @@ const { say } = new Progress((line) => void process.stdout.write(`${line}\n`), s
 
 const load = await MachineLoad.measure();
 
-const arena = new Arena({ ...order, router: await Router.open(order.directory), say, signal });
+const scheduler = new ComparisonScheduler({
+  ...order,
+  router: await Router.open(order.directory),
+  say,
+  signal,
+});
 
-const outcomes = await arena.play(comparisons.filter(({ name }) => names.includes(name)));
+const outcomes = await scheduler.play(comparisons.filter(({ name }) => names.includes(name)));
 
 say(await load.describeWaiting());
 

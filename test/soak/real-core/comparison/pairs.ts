@@ -1,5 +1,5 @@
-import type { ValidatorPod } from "./ValidatorPod.ts";
-import type { World } from "./World.ts";
+import type { ValidatorPod } from "../ValidatorPod.ts";
+import type { RoutedNetwork } from "./RoutedNetwork.ts";
 
 /** A validator's node id, and those of its Core's authenticated peers. */
 export interface Seen {
@@ -23,36 +23,37 @@ async function see({ core, name }: ValidatorPod): Promise<Seen> {
   return { name, key: core.key, peers: [...inbound, ...outbound].map(({ id }) => id) };
 }
 
-async function missingPairs({ validators }: World): Promise<readonly string[]> {
+async function missingPairs({ validators }: RoutedNetwork): Promise<readonly string[]> {
   return findMissingPairs(await Promise.all(validators.map(see)));
 }
 
-export async function countPairs(world: World): Promise<number> {
-  const { length } = world.validators;
-  return (length * (length - 1)) / 2 - (await missingPairs(world)).length;
+export async function countPairs(network: RoutedNetwork): Promise<number> {
+  const { length } = network.validators;
+  return (length * (length - 1)) / 2 - (await missingPairs(network)).length;
 }
 
 /** The seconds until all pairs are connected, or those of one validator. Infinity if not within `limit` seconds. */
-export function timeToConnect(world: World, limit: number, only?: ValidatorPod): Promise<number> {
+export function timeToConnect(network: RoutedNetwork, limit: number, only?: ValidatorPod): Promise<number> {
   const counts = (pair: string): boolean => !only || pair.split("-").includes(only.name);
-  return world.time(
+  return network.time(
     `${only?.name ?? "all"} connected`,
     limit,
-    async () => !(await missingPairs(world)).some(counts),
+    async () => !(await missingPairs(network)).some(counts),
   );
 }
 
 /** Polls every second for that many seconds, and resolves with the longest time for which a pair was missing. */
-export async function longestGap(world: World, seconds: number): Promise<number> {
+export async function longestGap(network: RoutedNetwork, seconds: number): Promise<number> {
   const now = (): number => performance.now() / 1_000;
   const end = now() + seconds;
   let since = new Map<string, number>();
   let longest = 0;
-  for (; now() < end; await world.pass(1)) {
-    const [missing, before] = [await missingPairs(world), since];
+  for (; now() < end; await network.pass(1)) {
+    const [missing, before] = [await missingPairs(network), since];
     for (const from of before.values()) longest = Math.max(longest, now() - from);
     since = new Map(missing.map((pair) => [pair, before.get(pair) ?? now()]));
-    if (missing.join() !== [...before.keys()].join()) world.note(`missing: ${missing.join(", ") || "none"}`);
+    if (missing.join() !== [...before.keys()].join())
+      network.note(`missing: ${missing.join(", ") || "none"}`);
   }
   return longest;
 }

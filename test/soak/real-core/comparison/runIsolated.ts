@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { fileURLToPath } from "node:url";
 import { runCommand } from "../../../../testkit/process/runCommand.ts";
-import type { Outcome } from "./Row.ts";
+import type { Outcome } from "../Row.ts";
 
 /** What to play, and with what. All paths are absolute. */
 export interface Order {

@@ -1,8 +1,8 @@
 import type { Comparison } from "../Comparison.ts";
 import { drops, fewestPublicPeers, slotsFill, startCores } from "../cores.ts";
 import { countPairs, timeToConnect } from "../pairs.ts";
-import { atLeast, atMost, inSeconds } from "../Row.ts";
-import { atClusterIp, type Fleet, type World } from "../World.ts";
+import { atLeast, atMost, inSeconds } from "../../Row.ts";
+import { atClusterIp, type Population, type RoutedNetwork } from "../RoutedNetwork.ts";
 
 /** Seconds. */
 const [coreDelay, connectedWithin, limit] = [100, 15, 30];
@@ -17,15 +17,15 @@ interface Result {
 }
 
 /** Core alone has its siblings in KNOWN_PEERS. With agents it knows only public peers. */
-async function play(world: World, slots: number, agents: Fleet["agents"]): Promise<Result> {
-  await world.populate({
+async function play(network: RoutedNetwork, slots: number, agents: Population["agents"]): Promise<Result> {
+  await network.populate({
     count: 3,
     agents,
     publicPeers: slots + 2,
     configure: (siblings) => ({ outboundSlots: slots, knownPeers: agents ? [] : siblings.map(atClusterIp) }),
   });
-  await world.startCaller();
-  const { validators } = world;
+  await network.startCaller();
+  const { validators } = network;
   const [times, pairs]: [number[], number[]] = [[], []];
   for (const starting of [validators, ...validators.map((validator) => [validator])]) {
     for (const validator of starting) {
@@ -35,19 +35,19 @@ async function play(world: World, slots: number, agents: Fleet["agents"]): Promi
       }
       validator.startAgent();
     }
-    await world.pass(coreDelay);
+    await network.pass(coreDelay);
     await slotsFill(
-      world,
+      network,
       slots,
       validators.filter((validator) => !starting.includes(validator)),
     );
-    await startCores(world, starting);
-    const [time] = await Promise.all([timeToConnect(world, limit), world.pass(limit)]);
+    await startCores(network, starting);
+    const [time] = await Promise.all([timeToConnect(network, limit), network.pass(limit)]);
     times.push(time);
-    pairs.push(await countPairs(world));
+    pairs.push(await countPairs(network));
   }
-  await slotsFill(world, slots);
-  return { times, pairs, publicPeers: await fewestPublicPeers(world), drops: await drops(world) };
+  await slotsFill(network, slots);
+  return { times, pairs, publicPeers: await fewestPublicPeers(network), drops: await drops(network) };
 }
 
 const slowest = (results: readonly Result[]): readonly number[] =>
@@ -64,8 +64,8 @@ export function fullSlots(slots: number): Comparison {
     title: `public peers fill ${slots} outbound slots; three validators restart in turn, each Core ${coreDelay} s after its agent`,
     play: async (repeat) => {
       const [agents, alone] = await Promise.all([
-        repeat("agents", (world) => play(world, slots, "auto")),
-        repeat("alone", (world) => play(world, slots, undefined)),
+        repeat("agents", (network) => play(network, slots, "auto")),
+        repeat("alone", (network) => play(network, slots, undefined)),
       ]);
       return [
         {

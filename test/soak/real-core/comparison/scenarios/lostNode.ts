@@ -1,8 +1,8 @@
 import type { Comparison } from "../Comparison.ts";
 import { drops, nextLedger, startCores } from "../cores.ts";
 import { timeToConnect } from "../pairs.ts";
-import { inEachRun, inSeconds } from "../Row.ts";
-import { atClusterIp, type Fleet, type World } from "../World.ts";
+import { inEachRun, inSeconds } from "../../Row.ts";
+import { atClusterIp, type Population, type RoutedNetwork } from "../RoutedNetwork.ts";
 
 /** Seconds. */
 const limit = 300;
@@ -20,23 +20,23 @@ interface Result {
  * times out only once Core has stopped writing to it (Peer::recurrentTimerExpired, v27.1.0). Five validators send enough
  * to get there in about a minute; three would take twice as long, which would flatter the agents.
  */
-async function play(world: World, agents: Fleet["agents"]): Promise<Result> {
-  await world.populate({
+async function play(network: RoutedNetwork, agents: Population["agents"]): Promise<Result> {
+  await network.populate({
     count: 5,
     agents,
     configure: (siblings) => ({ knownPeers: agents ? [] : siblings.map(atClusterIp) }),
   });
-  for (const validator of world.validators) validator.startAgent();
-  await startCores(world);
-  if ((await timeToConnect(world, limit)) === Infinity) throw new Error("the five never connected");
-  await world.pass(20);
-  await nextLedger(world);
-  const lost = world.validators[world.run % world.validators.length];
+  for (const validator of network.validators) validator.startAgent();
+  await startCores(network);
+  if ((await timeToConnect(network, limit)) === Infinity) throw new Error("the five never connected");
+  await network.pass(20);
+  await nextLedger(network);
+  const lost = network.validators[network.run % network.validators.length];
   if (!lost) throw new Error("there is no validator to lose");
-  await lost.vanish();
+  await network.loseNode(lost);
   await lost.schedule();
   lost.start();
-  return { time: await timeToConnect(world, limit), drops: await drops(world) };
+  return { time: await timeToConnect(network, limit), drops: await drops(network) };
 }
 
 export const lostNode: Comparison = {
@@ -44,8 +44,8 @@ export const lostNode: Comparison = {
   title: "a node vanishes without closing its sockets, and its pod returns on a new IP",
   play: async (repeat) => {
     const results = await Promise.all([
-      repeat("agents", (world) => play(world, "auto")),
-      repeat("alone", (world) => play(world, undefined)),
+      repeat("agents", (network) => play(network, "auto")),
+      repeat("alone", (network) => play(network, undefined)),
     ]);
     const [agents = [], alone = []] = results.map((side) => side.map(({ time }) => time));
     const held = inEachRun(agents, alone, (ours, theirs) => ours * timesSooner <= Math.min(theirs, limit));

@@ -1,12 +1,12 @@
 import { makeCoreIdentity } from "../../../../../testkit/core/real/coreConfiguration.ts";
 import type { Comparison } from "../Comparison.ts";
 import { nextLedger, startCores } from "../cores.ts";
-import type { HostedCore } from "../HostedCore.ts";
 import { gapRow, withLedgerGap } from "../ledgerGaps.ts";
 import type { Outsider } from "../Outsider.ts";
-import { inEachRun, inSeconds, type Row } from "../Row.ts";
-import type { ValidatorPod } from "../ValidatorPod.ts";
-import { atClusterIp, type Fleet, type World } from "../World.ts";
+import { inEachRun, inSeconds, type Row } from "../../Row.ts";
+import type { ValidatorPod } from "../../ValidatorPod.ts";
+import { atClusterIp, type Population, type RoutedNetwork } from "../RoutedNetwork.ts";
+import type { RealCore } from "../../../../../testkit/core/real/RealCore.ts";
 
 /**
  * Scenarios in which Core must dial for itself: its quorum set needs a validator outside the cluster, which is in
@@ -39,20 +39,24 @@ interface Result {
   readonly gapSeconds: number;
 }
 
-interface Setup {
+interface QuorumPair {
   readonly validator: ValidatorPod;
   readonly outsider: Outsider;
 }
 
-async function areConnected(one: HostedCore, other: HostedCore): Promise<boolean> {
+async function areConnected(one: RealCore, other: RealCore): Promise<boolean> {
   return (await Promise.all([one.hasPeer(other), other.hasPeer(one)])).every(Boolean);
 }
 
 /** Nothing runs yet. Core alone has its siblings in KNOWN_PEERS. Each run picks another validator. */
-async function prepare(world: World, count: number, agents: Fleet["agents"]): Promise<Setup> {
+async function prepare(
+  network: RoutedNetwork,
+  count: number,
+  agents: Population["agents"],
+): Promise<QuorumPair> {
   const outside = makeCoreIdentity("outsider");
-  const outsider = await world.addOutsider(outside);
-  await world.populate({
+  const outsider = await network.addOutsider(outside);
+  await network.populate({
     count,
     agents,
     configure: (siblings) => ({
@@ -60,64 +64,71 @@ async function prepare(world: World, count: number, agents: Fleet["agents"]): Pr
       knownPeers: [outsider.address, ...(agents ? [] : siblings.map(atClusterIp))],
     }),
   });
-  const validator = world.validators[world.run % count];
+  const validator = network.validators[network.run % count];
   if (!validator) throw new Error("there is no validator");
   return { validator, outsider };
 }
 
 /** The validator reaches its quorum first. Its agent starts before those of the neighbors, so that it does the dialing. */
-async function startBesideNeighbors(world: World, count: number, agents: Fleet["agents"]): Promise<Setup> {
-  const { outsider, validator } = await prepare(world, 1, agents);
-  const neighbors = await world.addNeighbors(count);
+async function startBesideNeighbors(
+  network: RoutedNetwork,
+  count: number,
+  agents: Population["agents"],
+): Promise<QuorumPair> {
+  const { outsider, validator } = await prepare(network, 1, agents);
+  const neighbors = await network.addNeighbors(count);
   outsider.start();
-  await startCores(world, [validator, ...neighbors]);
-  await nextLedger(world);
+  await startCores(network, [validator, ...neighbors]);
+  await nextLedger(network);
   validator.startAgent();
-  await world.pass(5);
+  await network.pass(5);
   for (const neighbor of neighbors) neighbor.startAgent();
-  if (count > 0) await nextLedger(world, neighbors);
-  await world.pass(settleSeconds);
+  if (count > 0) await nextLedger(network, neighbors);
+  await network.pass(settleSeconds);
   return { validator, outsider };
 }
 
-async function timeToQuorum(world: World, { outsider, validator }: Setup): Promise<Pick<Result, "seconds">> {
+async function timeToQuorum(
+  network: RoutedNetwork,
+  { outsider, validator }: QuorumPair,
+): Promise<Pick<Result, "seconds">> {
   const [seconds] = await Promise.all([
-    world.time(`${validator.name} has the outsider`, limitSeconds, () =>
+    network.time(`${validator.name} has the outsider`, limitSeconds, () =>
       areConnected(validator.core, outsider.core),
     ),
-    world.pass(watchSeconds),
+    network.pass(watchSeconds),
   ]);
   return { seconds };
 }
 
 /** The pod stops just after a ledger. The time counts from the start of its Core. */
-async function restartValidator(world: World, setup: Setup): Promise<Result> {
-  const { validator } = setup;
-  await nextLedger(world);
-  return withLedgerGap(world.validators, async () => {
+async function restartValidator(network: RoutedNetwork, pair: QuorumPair): Promise<Result> {
+  const { validator } = pair;
+  await nextLedger(network);
+  return withLedgerGap(network.validators, async () => {
     await validator.delete();
     await validator.scheduleUnreported();
     validator.startAgent();
-    await world.pass(headStartSeconds);
+    await network.pass(headStartSeconds);
     validator.startCore();
-    world.note(`the Core of ${validator.name} starts`);
-    const reported = world.pass(reportSeconds).then(() => validator.report());
-    const [result] = await Promise.all([timeToQuorum(world, setup), reported]);
+    network.note(`the Core of ${validator.name} starts`);
+    const reported = network.pass(reportSeconds).then(() => validator.report());
+    const [result] = await Promise.all([timeToQuorum(network, pair), reported]);
     return result;
   });
 }
 
 /** The outsider stops just after a ledger. The time counts from when the validator's Core has lost the connection. */
-async function restartOutsider(world: World, setup: Setup): Promise<Result> {
-  const { outsider, validator } = setup;
-  await nextLedger(world);
-  return withLedgerGap(world.validators, async () => {
+async function restartOutsider(network: RoutedNetwork, pair: QuorumPair): Promise<Result> {
+  const { outsider, validator } = pair;
+  await nextLedger(network);
+  return withLedgerGap(network.validators, async () => {
     await outsider.restart();
-    await world.until(
+    await network.until(
       "the old connection has closed",
       async () => !(await validator.core.hasPeer(outsider.core)) || outsider.core.hasPeer(validator.core),
     );
-    return timeToQuorum(world, setup);
+    return timeToQuorum(network, pair);
   });
 }
 
@@ -143,12 +154,14 @@ const neighborhoods = [
 ] as const;
 
 /** Core alone plays without neighbors: it could not learn of them, because Cores don't share private addresses. */
-function withNeighbors(restart: (world: World, setup: Setup) => Promise<Result>): Comparison["play"] {
+function withNeighbors(
+  restart: (network: RoutedNetwork, pair: QuorumPair) => Promise<Result>,
+): Comparison["play"] {
   return async (repeat) => {
-    const play = (side: string, count: number, agents: Fleet["agents"]): Promise<readonly Result[]> =>
+    const play = (side: string, count: number, agents: Population["agents"]): Promise<readonly Result[]> =>
       repeat(
         side,
-        async (world) => restart(world, await startBesideNeighbors(world, count, agents)),
+        async (network) => restart(network, await startBesideNeighbors(network, count, agents)),
         1 + Math.floor(count / 3),
       );
     const alone = play("alone", 0, undefined);
@@ -173,14 +186,14 @@ export const outsideRestart: Comparison = {
   play: withNeighbors(restartOutsider),
 };
 
-async function restartOneOfFour(world: World, agents: Fleet["agents"]): Promise<Result> {
-  const setup = await prepare(world, 4, agents);
-  setup.outsider.start();
-  for (const validator of world.validators) validator.startAgent();
-  await startCores(world);
-  await nextLedger(world);
-  await world.pass(settleSeconds);
-  return restartValidator(world, setup);
+async function restartOneOfFour(network: RoutedNetwork, agents: Population["agents"]): Promise<Result> {
+  const pair = await prepare(network, 4, agents);
+  pair.outsider.start();
+  for (const validator of network.validators) validator.startAgent();
+  await startCores(network);
+  await nextLedger(network);
+  await network.pass(settleSeconds);
+  return restartValidator(network, pair);
 }
 
 export const fourOwn: Comparison = {
@@ -188,8 +201,8 @@ export const fourOwn: Comparison = {
   title: "one of four validators restarts, whose quorum is three of them and an outside validator",
   play: async (repeat) => {
     const sides = await Promise.all([
-      repeat("agents", (world) => restartOneOfFour(world, "auto")),
-      repeat("alone", (world) => restartOneOfFour(world, undefined)),
+      repeat("agents", (network) => restartOneOfFour(network, "auto")),
+      repeat("alone", (network) => restartOneOfFour(network, undefined)),
     ]);
     return compare("", ...sides);
   },

@@ -2,15 +2,15 @@ import { makeCoreIdentity } from "../../../../../testkit/core/real/coreConfigura
 import type { Comparison } from "../Comparison.ts";
 import { drops, nextLedger, slotsFill, startCores } from "../cores.ts";
 import { longestGap, timeToConnect } from "../pairs.ts";
-import { atMost, inSeconds, type Row } from "../Row.ts";
-import { atClusterIp, type Fleet, type World } from "../World.ts";
+import { atMost, inSeconds, type Row } from "../../Row.ts";
+import { atClusterIp, type Population, type RoutedNetwork } from "../RoutedNetwork.ts";
 
 /** Seconds. */
 const [outOfSyncFor, longestAllowed] = [240, 15];
 
 const slots = 3;
 
-interface Side extends Pick<Fleet, "advertised" | "agents"> {
+interface Side extends Pick<Population, "advertised" | "agents"> {
   /** Whether the Cores also prefer each other's keys. */
   readonly keys?: boolean;
 }
@@ -27,9 +27,9 @@ interface Result {
  * PREFERRED_PEERS is what Core makes of the ADDRESS of each validator of its own home domain (Config.cpp, v27.1.0).
  * Agents start first, so that they dial before Core does.
  */
-async function play(world: World, { keys, ...side }: Side): Promise<Result> {
+async function play(network: RoutedNetwork, { keys, ...side }: Side): Promise<Result> {
   const outsider = makeCoreIdentity("outsider");
-  await world.populate({
+  await network.populate({
     ...side,
     count: 3,
     publicPeers: slots + 2,
@@ -40,26 +40,26 @@ async function play(world: World, { keys, ...side }: Side): Promise<Result> {
       ...(keys && { preferredKeys: siblings.map(({ publicKey }) => publicKey) }),
     }),
   });
-  const { validators } = world;
-  await world.startCaller();
-  const stopOutsider = await world.startCaller(outsider);
+  const { validators } = network;
+  await network.startCaller();
+  const stopOutsider = await network.startCaller(outsider);
   for (const validator of validators) validator.startAgent();
-  await world.pass(10);
-  await startCores(world);
-  await timeToConnect(world, 60);
-  await slotsFill(world, slots);
-  await nextLedger(world);
+  await network.pass(10);
+  await startCores(network);
+  await timeToConnect(network, 60);
+  await slotsFill(network, slots);
+  await nextLedger(network);
   await stopOutsider();
-  await world.until("all are out of sync", async () => {
+  await network.until("all are out of sync", async () => {
     const all = await Promise.all(validators.map(({ core }) => core.info()));
     return all.every(({ state }) => state !== "Synced!");
   });
-  const gap = await longestGap(world, outOfSyncFor);
+  const gap = await longestGap(network, outOfSyncFor);
   const random = await Promise.all(
     validators.map(({ core }) => core.logged(/Dropping peer .*random disconnect/)),
   );
   if (random.flat().length === 0) throw new Error("no Core dropped a peer at random");
-  return { gap, randomDrops: random.flat().length, drops: await drops(world) };
+  return { gap, randomDrops: random.flat().length, drops: await drops(network) };
 }
 
 export const preferredByAddress: Comparison = {
@@ -67,10 +67,10 @@ export const preferredByAddress: Comparison = {
   title: "three validators with 3 slots prefer each other's ClusterIPs, and are out of sync for four minutes",
   play: async (repeat) => {
     const [unknown, advertised, byKeys, alone] = await Promise.all([
-      repeat("agents", (world) => play(world, { agents: "auto" })),
-      repeat("advertised", (world) => play(world, { agents: "auto", advertised: true })),
-      repeat("keys", (world) => play(world, { agents: "never", keys: true })),
-      repeat("alone", (world) => play(world, { agents: undefined })),
+      repeat("agents", (network) => play(network, { agents: "auto" })),
+      repeat("advertised", (network) => play(network, { agents: "auto", advertised: true })),
+      repeat("keys", (network) => play(network, { agents: "never", keys: true })),
+      repeat("alone", (network) => play(network, { agents: undefined })),
     ]);
     const row = (measured: string, results: readonly Result[]): Row => {
       const gaps = results.map(({ gap }) => gap);

@@ -2,13 +2,13 @@ import { once } from "node:events";
 import { connect } from "node:net";
 import { askNodeId, OtherNetworkError } from "../../../../../agent/core/askNodeId.ts";
 import type { Comparison } from "../Comparison.ts";
-import { type HostedCore, peerPort } from "../HostedCore.ts";
-import { passphrase, type World } from "../World.ts";
+import { passphrase, type RoutedNetwork } from "../RoutedNetwork.ts";
+import type { RealCore } from "../../../../../testkit/core/real/RealCore.ts";
 
 /** What the agent learns about a Core from its HELLO. */
-async function ask(core: HostedCore, network = passphrase): Promise<string> {
+async function ask(core: RealCore, claimed = passphrase): Promise<string> {
   try {
-    const id = await askNodeId(core.address, network, AbortSignal.timeout(30_000));
+    const id = await askNodeId(core.address, claimed, AbortSignal.timeout(30_000));
     return id === core.key ? "its node id" : "another node id";
   } catch (error) {
     if (error instanceof OtherNetworkError) return "another network";
@@ -19,12 +19,11 @@ async function ask(core: HostedCore, network = passphrase): Promise<string> {
 }
 
 /** Asks while silent connections hold all of Core's 500 slots for handshakes. Core ends each after two seconds. */
-async function askCrowded(core: HostedCore): Promise<string> {
-  const [host = ""] = core.address.split(":");
+async function askCrowded(core: RealCore): Promise<string> {
   const sockets = [];
   try {
     while (sockets.length < 500) {
-      const socket = connect(peerPort, host).on("error", () => undefined);
+      const socket = connect(core.peerPort, core.host.ip).on("error", () => undefined);
       sockets.push(socket);
       await once(socket, "connect");
     }
@@ -43,14 +42,14 @@ const expected = {
   "a HELLO while its slots for handshakes are full": "no answer",
 };
 
-async function play(world: World): Promise<typeof expected> {
-  await world.populate({ count: 1, agents: undefined, configure: () => ({ inboundSlots: 1 }) });
-  const [validator] = world.validators;
+async function play(network: RoutedNetwork): Promise<typeof expected> {
+  await network.populate({ count: 1, agents: undefined, configure: () => ({ inboundSlots: 1 }) });
+  const [validator] = network.validators;
   if (!validator) throw new Error("there is no validator to ask");
   const { core } = validator;
-  const choosy = await world.startPublicPeer("choosy", { preferredOnly: true, preferredKeys: [core.key] });
+  const choosy = await network.startPublicPeer("choosy", { preferredOnly: true, preferredKeys: [core.key] });
   validator.startCore();
-  await world.until(
+  await network.until(
     "both answer",
     async () => (await core.info()).ledger > 0 && (await choosy.info()).ledger > 0,
   );
@@ -58,8 +57,8 @@ async function play(world: World): Promise<typeof expected> {
     (await Promise.all([core, choosy].map((each) => each.logged(/ (WARNING|ERROR|FATAL)\]/)))).flat();
   const before = new Set(await complaints());
   const [own, other, preferredOnly] = [await ask(core), await ask(core, "another"), await ask(choosy)];
-  await world.startCaller();
-  await world.until("its inbound slot is taken", async () => (await core.peers()).inbound.length === 1);
+  await network.startCaller();
+  await network.until("its inbound slot is taken", async () => (await core.peers()).inbound.length === 1);
   const full = await ask(core);
   const added = (await complaints()).find((line) => !before.has(line));
   // After the log was read: the crowd itself can make Core warn of an "unlisted inbound peer".

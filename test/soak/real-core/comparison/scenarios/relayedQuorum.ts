@@ -1,11 +1,11 @@
 import { makeCoreIdentity } from "../../../../../testkit/core/real/coreConfiguration.ts";
 import type { Comparison } from "../Comparison.ts";
 import { nextLedger, slotsFill } from "../cores.ts";
-import type { HostedCore } from "../HostedCore.ts";
 import { gapRow, withLedgerGap } from "../ledgerGaps.ts";
 import { timeToConnect } from "../pairs.ts";
-import { inSeconds, type Row } from "../Row.ts";
-import { atClusterIp, type Fleet, idle, type World } from "../World.ts";
+import { inSeconds, type Row } from "../../Row.ts";
+import { atClusterIp, type Population, idle, type RoutedNetwork } from "../RoutedNetwork.ts";
+import type { RealCore } from "../../../../../testkit/core/real/RealCore.ts";
 
 /**
  * Scenarios in which it matters which peer an agent drops. A validator's three outbound slots hold two idle watchers,
@@ -19,7 +19,7 @@ const connectSeconds = 45;
 /** How long the ledgers are watched after the sibling has connected. */
 const watchSeconds = 30;
 
-interface Side extends Pick<Fleet, "agents"> {
+interface Side extends Pick<Population, "agents"> {
   /** If not, only a drop connects the two. Otherwise even its Core calls back within 3 s of a refused dial. */
   readonly siblingCanCall: boolean;
 }
@@ -37,14 +37,18 @@ interface Result {
 }
 
 /** Core alone has its sibling in KNOWN_PEERS. */
-async function play(world: World, youngest: Youngest, { agents, siblingCanCall }: Side): Promise<Result> {
+async function play(
+  network: RoutedNetwork,
+  youngest: Youngest,
+  { agents, siblingCanCall }: Side,
+): Promise<Result> {
   const outside = makeCoreIdentity("outsider");
-  const relay = await world.startPublicPeer("relay", { quorum: [outside] });
-  const first = await world.startPublicPeer("idle1", idle);
-  const second = await world.startPublicPeer("idle2", idle);
-  const byAge: readonly HostedCore[] = youngest === "relay" ? [first, second, relay] : [relay, first, second];
-  const outsider = await world.addOutsider(outside, relay);
-  await world.populate({
+  const relay = await network.startPublicPeer("relay", { quorum: [outside] });
+  const first = await network.startPublicPeer("idle1", idle);
+  const second = await network.startPublicPeer("idle2", idle);
+  const byAge: readonly RealCore[] = youngest === "relay" ? [first, second, relay] : [relay, first, second];
+  const outsider = await network.addOutsider(outside, relay);
+  await network.populate({
     count: 2,
     agents,
     configure: (siblings) => ({
@@ -55,31 +59,31 @@ async function play(world: World, youngest: Youngest, { agents, siblingCanCall }
       ...(youngest === "preferred" && { preferredKeys: [second.key] }),
     }),
   });
-  const [validator, sibling] = world.validators;
+  const [validator, sibling] = network.validators;
   if (!validator || !sibling) throw new Error("there are no two validators");
   const { core } = validator;
   await sibling.delete();
   validator.start();
   for (const peer of byAge) {
-    await world.until(
+    await network.until(
       "Core and its next peer answer",
       async () => (await core.info()).ledger > 0 && (await peer.info()).ledger > 0,
     );
     await core.dial(peer.address);
     // Core gives a connection's age in whole seconds.
-    await world.pass(2);
+    await network.pass(2);
   }
-  await slotsFill(world, slots, [validator]);
+  await slotsFill(network, slots, [validator]);
   outsider.start();
-  await nextLedger(world, [validator]);
-  await world.pass(10);
-  await nextLedger(world, [validator]);
+  await nextLedger(network, [validator]);
+  await network.pass(10);
+  await nextLedger(network, [validator]);
   return withLedgerGap([validator], async () => {
     await sibling.schedule();
-    if (!siblingCanCall) await sibling.forbidCalls();
+    if (!siblingCanCall) await network.forbidCalls(sibling);
     sibling.start();
-    const seconds = await timeToConnect(world, connectSeconds);
-    await world.pass(watchSeconds);
+    const seconds = await timeToConnect(network, connectSeconds);
+    await network.pass(watchSeconds);
     return {
       seconds,
       drops: await core.drops(),
@@ -99,9 +103,9 @@ const times = (runs: readonly Result[]): string =>
 function compare(youngest: Youngest): Comparison["play"] {
   return async (repeat) => {
     const [calling, called, alone] = await Promise.all([
-      repeat("agents", (world) => play(world, youngest, { agents: "auto", siblingCanCall: true })),
-      repeat("no-calls", (world) => play(world, youngest, { agents: "auto", siblingCanCall: false })),
-      repeat("alone", (world) => play(world, youngest, { agents: undefined, siblingCanCall: true })),
+      repeat("agents", (network) => play(network, youngest, { agents: "auto", siblingCanCall: true })),
+      repeat("no-calls", (network) => play(network, youngest, { agents: "auto", siblingCanCall: false })),
+      repeat("alone", (network) => play(network, youngest, { agents: undefined, siblingCanCall: true })),
     ]);
     const rows = (where: string, agents: readonly Result[]): readonly Row[] => [
       gapRow(`longest gap between ledgers${where}`, agents, alone),

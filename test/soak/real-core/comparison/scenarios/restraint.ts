@@ -1,10 +1,9 @@
 import type { Comparison } from "../Comparison.ts";
 import { drops, fewestPublicPeers, slotsFill } from "../cores.ts";
-import type { CoreSettings } from "../HostedCore.ts";
 import { countPairs, timeToConnect } from "../pairs.ts";
-import { atLeast, atMost, inSeconds, type Row } from "../Row.ts";
-import type { ValidatorPod } from "../ValidatorPod.ts";
-import { atClusterIp, type Fleet, type World } from "../World.ts";
+import { atLeast, atMost, inSeconds, type Row } from "../../Row.ts";
+import type { ValidatorPod } from "../../ValidatorPod.ts";
+import { atClusterIp, type CoreSettings, type Population, type RoutedNetwork } from "../RoutedNetwork.ts";
 
 /** Scenarios in which an agent must leave Core's peers alone: all is well, or no drop can help. */
 
@@ -16,8 +15,12 @@ const slots = 3;
 type Settings = (publicPeers: readonly string[]) => Partial<CoreSettings>;
 
 /** Agents start only once public peers hold all outbound slots. Core alone has its siblings in KNOWN_PEERS. */
-async function startFull(world: World, agents: Fleet["agents"], settings: Settings): Promise<void> {
-  await world.populate({
+async function startFull(
+  network: RoutedNetwork,
+  agents: Population["agents"],
+  settings: Settings,
+): Promise<void> {
+  await network.populate({
     count: 3,
     agents,
     publicPeers: slots + 2,
@@ -27,22 +30,22 @@ async function startFull(world: World, agents: Fleet["agents"], settings: Settin
       ...settings(publicPeers),
     }),
   });
-  await world.startCaller();
-  for (const validator of world.validators) {
+  await network.startCaller();
+  for (const validator of network.validators) {
     validator.startCore();
-    await slotsFill(world, slots, [validator]);
+    await slotsFill(network, slots, [validator]);
   }
-  for (const validator of world.validators) validator.startAgent();
+  for (const validator of network.validators) validator.startAgent();
 }
 
 const sum = (counts: readonly number[]): number => counts.reduce((all, count) => all + count, 0);
 
-async function rest(world: World, agents: Fleet["agents"]) {
-  await startFull(world, agents, () => ({}));
-  const time = await timeToConnect(world, limit);
-  const before = sum(await drops(world));
-  await world.pass(tenMinutes);
-  return { time, before, atRest: sum(await drops(world)) - before, pairs: await countPairs(world) };
+async function rest(network: RoutedNetwork, agents: Population["agents"]) {
+  await startFull(network, agents, () => ({}));
+  const time = await timeToConnect(network, limit);
+  const before = sum(await drops(network));
+  await network.pass(tenMinutes);
+  return { time, before, atRest: sum(await drops(network)) - before, pairs: await countPairs(network) };
 }
 
 export const atRest: Comparison = {
@@ -50,8 +53,8 @@ export const atRest: Comparison = {
   title: "agents join three Cores whose outbound slots are full, and then nothing changes for ten minutes",
   play: async (repeat) => {
     const [agents, alone] = await Promise.all([
-      repeat("agents", (world) => rest(world, "auto")),
-      repeat("alone", (world) => rest(world, undefined)),
+      repeat("agents", (network) => rest(network, "auto")),
+      repeat("alone", (network) => rest(network, undefined)),
     ]);
     const [dropped, pairs] = [agents.map((run) => run.atRest), agents.map((run) => run.pairs)];
     return [
@@ -80,19 +83,19 @@ async function explanations(validator: ValidatorPod): Promise<readonly string[]>
   return peers.filter(({ state }) => state !== "connected").map(({ detail = "" }) => detail);
 }
 
-async function refuse(world: World, agents: Fleet["agents"], settings: Settings) {
-  await startFull(world, agents, settings);
-  await world.pass(tenMinutes);
-  const said = agents ? (await Promise.all(world.validators.map(explanations))).flat() : [];
-  for (const line of new Set(said)) world.note(`an agent says: ${line}`);
-  const [pairs, publicPeers] = [await countPairs(world), await fewestPublicPeers(world)];
-  return { drops: await drops(world), pairs, publicPeers, said };
+async function refuse(network: RoutedNetwork, agents: Population["agents"], settings: Settings) {
+  await startFull(network, agents, settings);
+  await network.pass(tenMinutes);
+  const said = agents ? (await Promise.all(network.validators.map(explanations))).flat() : [];
+  for (const line of new Set(said)) network.note(`an agent says: ${line}`);
+  const [pairs, publicPeers] = [await countPairs(network), await fewestPublicPeers(network)];
+  return { drops: await drops(network), pairs, publicPeers, said };
 }
 
 /** A scenario in which this setting of Core keeps validators apart, whatever their agents drop. */
 function keptApartBy(name: string, title: string, setting: string, settings: Settings): Comparison {
-  const play = async (world: World, agents: Fleet["agents"]) => {
-    const { said, ...result } = await refuse(world, agents, settings);
+  const play = async (network: RoutedNetwork, agents: Population["agents"]) => {
+    const { said, ...result } = await refuse(network, agents, settings);
     return { ...result, refused: said.length, named: said.filter((line) => line.includes(setting)).length };
   };
   return {
@@ -100,8 +103,8 @@ function keptApartBy(name: string, title: string, setting: string, settings: Set
     title,
     play: async (repeat): Promise<readonly Row[]> => {
       const [agents, alone] = await Promise.all([
-        repeat("agents", (world) => play(world, "auto")),
-        repeat("alone", (world) => play(world, undefined)),
+        repeat("agents", (network) => play(network, "auto")),
+        repeat("alone", (network) => play(network, undefined)),
       ]);
       const most = agents.map((run) => Math.max(...run.drops));
       const both = (field: "pairs" | "publicPeers"): Pick<Row, "agents" | "alone"> => ({

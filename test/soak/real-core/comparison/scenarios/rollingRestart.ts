@@ -1,9 +1,9 @@
 import type { Comparison } from "../Comparison.ts";
 import { ledgers, nextLedger, startCores } from "../cores.ts";
 import { timeToConnect } from "../pairs.ts";
-import { inEachRun, inSeconds, type Row } from "../Row.ts";
-import type { StableAddresses, ValidatorPod } from "../ValidatorPod.ts";
-import { atClusterIp, type World } from "../World.ts";
+import { inEachRun, inSeconds, type Row } from "../../Row.ts";
+import type { ValidatorPod } from "../../ValidatorPod.ts";
+import { atClusterIp, type RoutedNetwork, type StableAddresses } from "../RoutedNetwork.ts";
 
 /** Seconds. */
 const limit = 40;
@@ -16,17 +16,17 @@ interface Restart {
 }
 
 /** The pod stops just after one ledger and starts just after the next, so every side misses at least that one. */
-async function restart(world: World, validator: ValidatorPod): Promise<Restart> {
-  const others = world.validators.filter((other) => other !== validator);
-  const last = await nextLedger(world);
+async function restart(network: RoutedNetwork, validator: ValidatorPod): Promise<Restart> {
+  const others = network.validators.filter((other) => other !== validator);
+  const last = await nextLedger(network);
   await validator.delete();
-  await nextLedger(world, others);
+  await nextLedger(network, others);
   await validator.schedule();
   validator.start();
   let reached = 0;
   const [time] = await Promise.all([
-    timeToConnect(world, limit, validator),
-    world.until(`${validator.name} has caught up`, async () => {
+    timeToConnect(network, limit, validator),
+    network.until(`${validator.name} has caught up`, async () => {
       const [own = 0, ...theirs] = await ledgers([validator, ...others]);
       reached = own;
       return own >= Math.max(...theirs);
@@ -36,18 +36,21 @@ async function restart(world: World, validator: ValidatorPod): Promise<Restart> 
 }
 
 /** Without `known`, the Cores have agents and know no peer. */
-async function play(world: World, known?: (sibling: StableAddresses) => string): Promise<readonly Restart[]> {
-  await world.populate({
+async function play(
+  network: RoutedNetwork,
+  known?: (sibling: StableAddresses) => string,
+): Promise<readonly Restart[]> {
+  await network.populate({
     count: 5,
     agents: known ? undefined : "auto",
     configure: (siblings) => ({ knownPeers: known ? siblings.map(known) : [] }),
   });
-  for (const validator of world.validators) validator.startAgent();
-  await startCores(world);
-  await timeToConnect(world, limit);
-  await world.pass(20);
+  for (const validator of network.validators) validator.startAgent();
+  await startCores(network);
+  await timeToConnect(network, limit);
+  await network.pass(20);
   const restarts: Restart[] = [];
-  for (const validator of world.validators) restarts.push(await restart(world, validator));
+  for (const validator of network.validators) restarts.push(await restart(network, validator));
   return restarts;
 }
 
@@ -86,9 +89,9 @@ export const rollingRestart: Comparison = {
   title: "five validators restart in turn on new IPs, against DNS names and ClusterIPs in KNOWN_PEERS",
   play: async (repeat) => {
     const [agents, clusterIps, dnsNames] = await Promise.all([
-      repeat("agents", (world) => play(world)),
-      repeat("cluster-ips", (world) => play(world, atClusterIp)),
-      repeat("dns-names", (world) => play(world, ({ dnsName }) => dnsName)),
+      repeat("agents", (network) => play(network)),
+      repeat("cluster-ips", (network) => play(network, atClusterIp)),
+      repeat("dns-names", (network) => play(network, ({ dnsName }) => dnsName)),
     ]);
     return [...compare("ClusterIPs", agents, clusterIps), ...compare("DNS names", agents, dnsNames)];
   },

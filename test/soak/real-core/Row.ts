@@ -1,6 +1,6 @@
-import { markdownTable } from "../../../../tools/report/render/markdownTable.ts";
+import { markdownTable } from "../../../tools/report/render/markdownTable.ts";
 
-/** One measurement of a comparison. Each cell has one figure for each run. */
+/** One measurement or check of a scenario. In a comparison, each cell has one figure for each run. */
 export interface Row {
   readonly measured: string;
   readonly agents: string;
@@ -37,19 +37,30 @@ export function inEachRun(
   return agents.every((figure, run) => Number.isFinite(figure) && holds(figure, alone[run] ?? Number.NaN));
 }
 
+/** An error's message on one line. */
+export function messageOf(error: unknown): string {
+  return (error instanceof Error ? error.message : String(error)).replaceAll(/\s+/g, " ");
+}
+
+/** The row of a scenario that ended with an error. */
+export function unfinished(error: unknown): Row {
+  return { measured: "played to its end", agents: messageOf(error), bound: { text: "yes", held: false } };
+}
+
 export function countFailed(outcomes: readonly Outcome[]): number {
   return outcomes.flatMap(({ rows }) => rows).filter(({ bound }) => bound?.held === false).length;
 }
 
+/** A table that reads well on a terminal and in a page of the documentation. */
 export function renderOutcomes(outcomes: readonly Outcome[]): string {
+  const compares = outcomes.some(({ rows }) => rows.some(({ alone }) => alone !== undefined));
   const lines = outcomes.flatMap(({ rows, scenario }) =>
     rows.map(({ agents, alone = "", bound, measured }, index) => {
+      const figures = (compares ? [agents, alone] : [agents]).map((figure) => figure.replaceAll("|", "/"));
       const verdict = bound ? [bound.text, bound.held ? "held" : "FAILED"] : ["", ""];
-      return [index === 0 ? scenario : "", measured, agents, alone, ...verdict];
+      return [index === 0 ? scenario : "", measured, ...figures, ...verdict];
     }),
   );
-  return markdownTable([
-    ["scenario", "measured", "with agents", "Core alone", "must be", "verdict"],
-    ...lines,
-  ]);
+  const figures = compares ? ["with agents", "Core alone"] : ["figure"];
+  return markdownTable([["scenario", "measured", ...figures, "must be", "verdict"], ...lines]);
 }

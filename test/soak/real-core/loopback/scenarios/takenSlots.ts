@@ -1,6 +1,6 @@
 import { NetworkView } from "../NetworkView.ts";
-import type { Scenario } from "../Scene.ts";
-import type { Validator } from "../Validator.ts";
+import type { Scenario } from "../ScenarioRun.ts";
+import type { ValidatorPod } from "../../ValidatorPod.ts";
 
 /** Milliseconds. */
 const refusedFor = 30_000;
@@ -11,40 +11,43 @@ const connectedWithin = 15_000;
 const slots = 2;
 
 /** Counts the peers that the agent reports as unreached because no slot is free. */
-function refusedBy(validator: Validator): number {
-  const wanted = validator.peers.filter(({ refusal }) => refusal?.reason === "slots-full");
+async function refusedBy(validator: ValidatorPod): Promise<number> {
+  const wanted = (await validator.status()).apply.peers.filter(
+    ({ refusal }) => refusal?.reason === "slots-full",
+  );
   return wanted.length;
 }
 
 export const takenSlots: Scenario = {
   name: "taken-slots",
   title: "others have taken the outbound slots of three Cores, until these prefer each other's keys",
-  play: async (scene) => {
-    const { find, progress } = scene;
-    const network = await scene.open({ count: 3, acceptsReloads: false });
+  play: async (run) => {
+    const { find, progress } = run;
+    const network = await run.open({ count: 3, acceptsReloads: false });
     const [...validators] = network.validators;
     const view = new NetworkView(network, validators);
     const others = [await network.add("other-1"), await network.add("other-2")];
     const knownPeers = others.map(({ core }) => core.address);
     for (const { core } of validators) await core.reconfigure({ outboundSlots: slots, knownPeers });
     await Promise.all(network.validators.map(({ core }) => core.start()));
-    const peersOf = (validator: Validator): number => network.watch(validator).last()?.connected.length ?? 0;
+    const peersOf = (validator: ValidatorPod): number =>
+      network.watch(validator).last()?.connected.length ?? 0;
     await progress.until("others take all slots", 60_000, () =>
       validators.every((each) => peersOf(each) >= slots),
     );
     const at = performance.now();
     for (const validator of validators) {
-      await network.list(validator);
+      await validator.report();
       validator.startAgent();
     }
-    await scene.healthy(view, at);
+    await run.healthy(view, at);
     await progress.pass("agents try", refusedFor);
     find.record("dials", view.dials(at));
     find.equals("connections between the three", view.connections(), 0);
-    const refused = validators.map(refusedBy).reduce((sum, count) => sum + count, 0);
+    const refused = (await Promise.all(validators.map(refusedBy))).reduce((sum, count) => sum + count, 0);
     find.equals("connections that agents miss for want of a slot", refused, validators.length * slots);
 
-    const preferredKeys = validators.map(({ core }) => core.publicKey);
+    const preferredKeys = validators.map(({ core }) => core.key);
     await progress.during("they restart, and prefer each other", async () => {
       await Promise.all(validators.map(({ core }) => core.stop()));
       await Promise.all(validators.map(({ core }) => core.reconfigure({ preferredKeys })));

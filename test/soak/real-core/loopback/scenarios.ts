@@ -5,7 +5,7 @@ import { unlistedCore } from "./scenarios/unlistedCore.ts";
 import { rolloutOfAll, rolloutRefused, rolloutWithOneDown } from "./scenarios/rollouts.ts";
 import { silentPeers, wrongPassphrase } from "./scenarios/strangers.ts";
 import { takenSlots } from "./scenarios/takenSlots.ts";
-import type { Scenario } from "./Scene.ts";
+import type { Scenario } from "./ScenarioRun.ts";
 
 /** All scenarios, in the order in which they run. */
 export const scenarios: readonly Scenario[] = [

@@ -3,13 +3,18 @@ import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { knownPassphrases } from "../../../../lib/contract/networks.ts";
-import { type CoreIdentity, makeCoreIdentity } from "../../../../testkit/core/real/coreConfiguration.ts";
-import { Cluster, namespaces } from "./Cluster.ts";
-import type { Host } from "./Host.ts";
-import { type CoreSettings, HostedCore, peerPort } from "./HostedCore.ts";
 import { Outsider } from "./Outsider.ts";
 import { ranges, type Router } from "./Router.ts";
-import { type Agents, type StableAddresses, ValidatorPod } from "./ValidatorPod.ts";
+import {
+  type CoreConfiguration,
+  type CoreIdentity,
+  makeCoreIdentity,
+} from "../../../../testkit/core/real/coreConfiguration.ts";
+import { RealCore } from "../../../../testkit/core/real/RealCore.ts";
+import { namespaces } from "../MemoryCluster.ts";
+import { PrivateNetwork, type PrivateNetworkOptions } from "../PrivateNetwork.ts";
+import type { ValidatorPod } from "../ValidatorPod.ts";
+import { RoutedHost, routerAddress } from "./RoutedHost.ts";
 
 /** Testnet's, to match the StellarNodes. No Core here can reach testnet. */
 export const passphrase = knownPassphrases.get("testnet") ?? "";
@@ -17,27 +22,39 @@ export const passphrase = knownPassphrases.get("testnet") ?? "";
 /** Follows a quorum that does not exist. Such a Core holds a slot like any other, for a third of the processor time. */
 export const idle = { quorum: [makeCoreIdentity("absent")] };
 
-export interface WorldOptions {
+/** Every Core has an address of its own, so all have the default ports. */
+export const peerPort = 11_625;
+
+const [httpPort, healthPort] = [11_626, 11_627];
+
+/** Until the kubelet updates a mounted list. A real one took 60 to 89 s. */
+const syncDelayMs = 60_000;
+
+export type CoreSettings = Omit<CoreConfiguration, "httpPort" | "peerPort">;
+
+/** The two addresses of a validator that outlast its pods. */
+export interface StableAddresses {
+  readonly clusterIp: string;
+  /** The pod's name under a headless Service that publishes addresses that are not ready. */
+  readonly dnsName: string;
+}
+
+export interface RoutedNetworkOptions extends PrivateNetworkOptions {
   /** From 1 to 255: the third byte of its addresses. */
   readonly number: number;
   /** Which repetition of its scenario it is, from 0. */
   readonly run: number;
   readonly router: Router;
-  /** The paths of stellar-core and of the bundled agent. */
-  readonly binary: string;
-  readonly agent: string;
-  readonly directory: string;
-  readonly signal: AbortSignal;
 }
 
 type Quorum = Pick<CoreSettings, "quorum" | "thresholdPercent">;
 
 type Sibling = StableAddresses & CoreIdentity;
 
-export interface Fleet {
+export interface Population {
   readonly count: number;
   /** The agents' DROP_PEERS; undefined for Core alone. */
-  readonly agents: Agents["dropPeers"] | undefined;
+  readonly agents: "auto" | "dead" | "never" | undefined;
   /** Whether the StellarNodes advertise their ClusterIPs. */
   readonly advertised?: boolean;
   /** Cores that accept calls. Each validator has them all in KNOWN_PEERS. Only the first relays consensus. */
@@ -52,48 +69,42 @@ export function atClusterIp({ clusterIp }: StableAddresses): string {
   return `${clusterIp}:${peerPort}`;
 }
 
-/** One run of one side of a scenario: validators in pods, and Cores that represent the public network. */
-export class World {
+/**
+ * One run of one side of a comparison: validators whose pods each get a new IP, and Cores that represent the public
+ * network. Each host is a network namespace.
+ */
+export class RoutedNetwork extends PrivateNetwork {
   readonly run: number;
-  readonly validators: ValidatorPod[] = [];
-  readonly #options: WorldOptions;
-  readonly #hosts: Host[] = [];
-  readonly #ending = new AbortController();
-  readonly #signal: AbortSignal;
+  readonly #options: RoutedNetworkOptions;
   #addresses = 0;
   #members = 0;
-  #agents: Agents | undefined;
   #quorum: Quorum = { quorum: [] };
 
-  constructor(options: WorldOptions) {
+  constructor(options: RoutedNetworkOptions) {
+    super(options);
     this.run = options.run;
     this.#options = options;
-    this.#signal = AbortSignal.any([options.signal, this.#ending.signal]);
   }
 
   /** Starts the public peers, and schedules the validators' pods, in which nothing runs yet. */
-  async populate(fleet: Fleet): Promise<void> {
-    const { agent: program, directory } = this.#options;
-    await mkdir(directory, { recursive: true });
-    const members = this.#makeMembers("v", fleet.count);
-    this.#quorum = fleet.needs
-      ? { quorum: [...members, fleet.needs], thresholdPercent: 100 }
+  async populate(population: Population): Promise<void> {
+    await mkdir(this.#options.directory, { recursive: true });
+    const members = this.#makeMembers("v", population.count);
+    this.#quorum = population.needs
+      ? { quorum: [...members, population.needs], thresholdPercent: 100 }
       : { quorum: members };
     const publicPeers: string[] = [];
-    for (let index = 1; index <= (fleet.publicPeers ?? 0); index += 1)
+    for (let index = 1; index <= (population.publicPeers ?? 0); index += 1)
       publicPeers.push((await this.startPublicPeer(`public${index}`, index === 1 ? {} : idle)).address);
-    this.#agents = fleet.agents && {
-      program,
-      cluster: await Cluster.open(directory),
-      dropPeers: fleet.agents,
-    };
+    if (population.agents)
+      await this.enableAgents({ ip: routerAddress, syncDelayMs }, { DROP_PEERS: population.agents });
     for (const member of members) {
-      const own = fleet.configure(
+      const own = population.configure(
         members.filter((other) => other !== member),
         publicPeers,
       );
       const settings = { ...own, knownPeers: [...publicPeers, ...(own.knownPeers ?? [])] };
-      this.validators.push(await this.#schedule(member, namespaces.own, settings, fleet.advertised));
+      this.validators.push(await this.#schedule(member, namespaces.own, settings, population.advertised));
     }
   }
 
@@ -114,21 +125,21 @@ export class World {
    * Prepares a validator outside the cluster that closes ledgers by itself. Without a relay, it accepts calls and makes
    * none. With one, it calls that relay and accepts no calls.
    */
-  async addOutsider(identity: CoreIdentity, relay?: HostedCore): Promise<Outsider> {
+  async addOutsider(identity: CoreIdentity, relay?: RealCore): Promise<Outsider> {
     const { router } = this.#options;
     const core = await this.#create(identity, {
       quorum: [identity],
       knownPeers: relay ? [relay.address] : [],
     });
     const host = await this.#addHost(relay ? ranges.caller : ranges.publicPeer);
-    if (relay) await router.allow(host.ip, relay.ip);
+    if (relay) await router.allow(host.ip, relay.host.ip);
     return new Outsider(core, host, router);
   }
 
   /** Starts a watcher that accepts calls and makes none. */
-  async startPublicPeer(name: string, settings: Partial<CoreSettings> = {}): Promise<HostedCore> {
+  async startPublicPeer(name: string, settings: Partial<CoreSettings> = {}): Promise<RealCore> {
     const core = await this.#create(makeCoreIdentity(name), { watcher: true, ...settings });
-    core.start(await this.#addHost(ranges.publicPeer));
+    core.launch(await this.#addHost(ranges.publicPeer));
     return core;
   }
 
@@ -140,7 +151,7 @@ export class World {
   async startCaller(identity?: CoreIdentity): Promise<() => Promise<void>> {
     const core = await this.#create(identity ?? makeCoreIdentity("caller"), { watcher: !identity });
     const host = await this.#addHost(ranges.caller);
-    core.start(host);
+    core.launch(host);
     const stopping = new AbortController();
     const call = async (): Promise<void> => {
       for (; !stopping.signal.aborted; await this.pass(2)) {
@@ -157,13 +168,25 @@ export class World {
     };
   }
 
-  /** Adds a line to the world's log, with a time like those in the logs of Cores and agents. */
+  /** The validator's current pod can no longer call other pods. */
+  async forbidCalls({ host }: ValidatorPod): Promise<void> {
+    await this.#options.router.forbidCalls(host.ip);
+  }
+
+  /** The validator's node is lost: the pod's sockets never close, and the API shows it until the next is scheduled. */
+  async loseNode(validator: ValidatorPod): Promise<void> {
+    const host = validator.abandon();
+    if (!(host instanceof RoutedHost)) throw new Error(`${validator.name} is of another network`);
+    await host.vanish();
+  }
+
+  /** Adds a line to the network's log, with a time like those in the logs of Cores and agents. */
   note(line: string): void {
-    appendFileSync(join(this.#options.directory, "world.log"), `${new Date().toISOString()} ${line}\n`);
+    appendFileSync(join(this.#options.directory, "network.log"), `${new Date().toISOString()} ${line}\n`);
   }
 
   async pass(seconds: number): Promise<void> {
-    await delay(seconds * 1_000, undefined, { signal: this.#signal });
+    await delay(seconds * 1_000, undefined, { signal: this.signal });
   }
 
   /** The seconds until `check` is true, or Infinity if it is not within `limit` seconds. Polls often at first. */
@@ -182,17 +205,6 @@ export class World {
     if ((await this.time(what, limit, check)) === Infinity) throw new Error(`not within ${limit} s: ${what}`);
   }
 
-  /** Programs that exited unexpectedly. */
-  get crashes(): readonly string[] {
-    return this.#hosts.flatMap(({ crashes }) => crashes);
-  }
-
-  async close(): Promise<void> {
-    this.#ending.abort(new Error("the world has ended"));
-    await Promise.all(this.#hosts.map((host) => host.kill()));
-    await this.#agents?.cluster.close();
-  }
-
   #makeMembers(prefix: string, count: number): readonly Sibling[] {
     const { number } = this.#options;
     const before = this.#members;
@@ -200,7 +212,7 @@ export class World {
     return Array.from({ length: count }, (_, index) => ({
       ...makeCoreIdentity(`${prefix}${index + 1}`),
       clusterIp: `${ranges.service}.${number}.${before + index + 1}`,
-      dnsName: `${prefix}${index + 1}-0.world-${number}.test`,
+      dnsName: `${prefix}${index + 1}-0.network-${number}.test`,
     }));
   }
 
@@ -210,35 +222,33 @@ export class World {
     settings: Partial<CoreSettings>,
     advertised = false,
   ): Promise<ValidatorPod> {
-    const { directory, router } = this.#options;
-    const { name } = member;
-    const core = await this.#create(member, settings);
-    await this.#agents?.cluster.add({ namespace, name }, advertised ? atClusterIp(member) : undefined);
-    const validator = new ValidatorPod({
-      ...member,
+    const { router } = this.#options;
+    const { clusterIp, dnsName, name } = member;
+    const validator = this.makeValidator({
       namespace,
-      core,
-      directory: join(directory, name),
-      router,
-      agents: this.#agents,
+      name,
+      ...(advertised && { advertise: atClusterIp(member) }),
+      core: await this.#create(member, settings),
+      healthPort,
       newHost: () => this.#addHost(ranges.pod),
+      route: async (ip) =>
+        void (await Promise.all([router.forward(clusterIp, ip), router.name(dnsName, ip)])),
     });
     await validator.schedule();
     return validator;
   }
 
-  #create(identity: CoreIdentity, settings: Partial<CoreSettings>): Promise<HostedCore> {
+  #create(identity: CoreIdentity, settings: Partial<CoreSettings>): Promise<RealCore> {
     const { binary, directory } = this.#options;
-    this.#signal.throwIfAborted();
-    const all = { identity, passphrase, ...this.#quorum, ...settings };
-    return HostedCore.create(binary, join(directory, identity.name), all);
+    this.signal.throwIfAborted();
+    const ports = { httpPort, peerPort, publicHttp: true };
+    const configuration = { identity, passphrase, ...this.#quorum, ...settings, ...ports };
+    return RealCore.create({ binary, directory: join(directory, identity.name), configuration });
   }
 
-  async #addHost(range: string): Promise<Host> {
+  async #addHost(range: string): Promise<RoutedHost> {
     const { number, router } = this.#options;
     this.#addresses += 1;
-    const host = await router.addHost(`${range}.${number}.${this.#addresses}`);
-    this.#hosts.push(host);
-    return host;
+    return this.own(await router.addHost(`${range}.${number}.${this.#addresses}`));
   }
 }

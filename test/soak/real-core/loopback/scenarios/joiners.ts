@@ -1,5 +1,5 @@
 import { NetworkView } from "../NetworkView.ts";
-import type { Scenario } from "../Scene.ts";
+import type { Scenario } from "../ScenarioRun.ts";
 
 /** Milliseconds. */
 const connectedWithin = 5_000;
@@ -14,12 +14,12 @@ export const lateJoiner: Scenario = {
   name: "late-joiner",
   title:
     "a fourth Core with an empty database joins three that run; config-reloads are accepted in Core's place",
-  play: async (scene) => {
-    const { find, progress } = scene;
-    const network = await scene.open({ count: 3, acceptsReloads: true });
+  play: async (run) => {
+    const { find, progress } = run;
+    const network = await run.open({ count: 3, acceptsReloads: true });
     const rest = new NetworkView(network, [...network.validators]);
-    const first = await scene.start(network);
-    await scene.healthy(rest, first.at);
+    const first = await run.start(network);
+    await run.healthy(rest, first.at);
     await progress.until(
       `the network has closed ledger ${joinsAfter}`,
       60_000,
@@ -27,7 +27,7 @@ export const lateJoiner: Scenario = {
       () => `(${rest.ledger})`,
     );
     const joiner = await progress.during("a database is made", () => network.add("v04"));
-    const { answered, at } = await scene.start(network, [joiner]);
+    const { answered, at } = await run.start(network, [joiner]);
     const watch = network.watch(joiner);
     const all = new NetworkView(network);
     const request = (command: string): number | undefined =>
@@ -86,16 +86,16 @@ export const stuckJoiner: Scenario = {
   name: "stuck-joiner",
   title:
     "a fourth Core joins three that do not remember the ledgers it lacks, as while it waits for an archive",
-  play: async (scene) => {
-    const { find, progress } = scene;
-    const network = await scene.open({ count: 3, acceptsReloads: true, remembers });
+  play: async (run) => {
+    const { find, progress } = run;
+    const network = await run.open({ count: 3, acceptsReloads: true, remembers });
     const rest = new NetworkView(network, [...network.validators]);
-    const first = await scene.start(network);
-    await scene.healthy(rest, first.at);
+    const first = await run.start(network);
+    await run.healthy(rest, first.at);
     const isLate = (): boolean => rest.ledger >= joinsLateAfter;
     await progress.until(`ledger ${joinsLateAfter} is closed`, 90_000, isLate, () => `(${rest.ledger})`);
     const joiner = await progress.during("a database is made", () => network.add("v04"));
-    const { answered, at } = await scene.start(network, [joiner]);
+    const { answered, at } = await run.start(network, [joiner]);
     const all = new NetworkView(network);
     const watch = network.watch(joiner);
     await progress.until("it is connected to all three", 60_000, () => all.meshed(at).length === 4);

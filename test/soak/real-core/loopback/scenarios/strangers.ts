@@ -1,5 +1,5 @@
 import { NetworkView } from "../NetworkView.ts";
-import type { Scenario } from "../Scene.ts";
+import type { Scenario } from "../ScenarioRun.ts";
 
 /** Milliseconds. */
 const meshedWithin = 5_000;
@@ -12,12 +12,12 @@ const silent = ["quiet-1", "quiet-2", "quiet-3", "quiet-4", "quiet-5"];
 export const silentPeers: Scenario = {
   name: "silent-peers",
   title: "three Cores, and five listed peers that accept connections and say nothing",
-  play: async (scene) => {
-    const { find, progress } = scene;
-    const network = await scene.open({ count: 3, acceptsReloads: false });
+  play: async (run) => {
+    const { find, progress } = run;
+    const network = await run.open({ count: 3, acceptsReloads: false });
     for (const name of silent) await network.addSilent(name);
     const view = new NetworkView(network);
-    const { answered, at } = await scene.start(network);
+    const { answered, at } = await run.start(network);
     await progress.until(
       "all three are connected",
       60_000,
@@ -29,7 +29,7 @@ export const silentPeers: Scenario = {
       performance.now() - answered,
       meshedWithin,
     );
-    await scene.healthy(view, at);
+    await run.healthy(view, at);
     find.recordTime("every agent calls its Core healthy, from the last answer", performance.now() - answered);
     const healthy = performance.now();
     await progress.pass("they run on", watchedFor);
@@ -50,16 +50,16 @@ const tooOld = 15;
 export const wrongPassphrase: Scenario = {
   name: "wrong-passphrase",
   title: "a fifth Core is listed with four of a network, and is on another",
-  play: async (scene) => {
-    const { find, progress } = scene;
-    const network = await scene.open({ count: 4, acceptsReloads: true });
+  play: async (run) => {
+    const { find, progress } = run;
+    const network = await run.open({ count: 4, acceptsReloads: true });
     const rest = new NetworkView(network, [...network.validators]);
-    const first = await scene.start(network);
-    await scene.healthy(rest, first.at);
+    const first = await run.start(network);
+    await run.healthy(rest, first.at);
     const stranger = await progress.during("a database is made", () =>
       network.add("v05", "another network ; 2026"),
     );
-    const { at } = await scene.start(network, [stranger]);
+    const { at } = await run.start(network, [stranger]);
     await progress.pass(`all five run, ledger ${rest.ledger}`, watchedFor);
     const said = stranger.log
       .about("network.mismatch", at)

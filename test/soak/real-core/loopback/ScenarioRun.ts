@@ -1,21 +1,18 @@
 import type { RequestAudit } from "./RequestAudit.ts";
 import { Findings } from "./Findings.ts";
 import type { NetworkView } from "./NetworkView.ts";
-import { PrivateNetwork, type PrivateNetworkOptions, type Start } from "./PrivateNetwork.ts";
-import { Progress } from "./Progress.ts";
-import type { Validator } from "./Validator.ts";
+import { LoopbackNetwork, type LoopbackNetworkOptions, type Start } from "./LoopbackNetwork.ts";
+import { Progress } from "../Progress.ts";
+import type { ValidatorPod } from "../ValidatorPod.ts";
+import type { PrivateNetworkOptions } from "../PrivateNetwork.ts";
 
-export interface SceneOptions {
+export interface ScenarioRunOptions extends PrivateNetworkOptions {
   /** The scenario's name. */
   readonly name: string;
-  /** Path to stellar-core. */
-  readonly binary: string;
-  readonly directory: string;
   readonly write: (line: string) => void;
-  readonly signal: AbortSignal;
 }
 
-interface NetworkShape extends Pick<PrivateNetworkOptions, "acceptsReloads" | "remembers"> {
+interface NetworkShape extends Pick<LoopbackNetworkOptions, "acceptsReloads" | "remembers"> {
   /** Number of validators. All are in the quorum set. */
   readonly count: number;
 }
@@ -23,24 +20,23 @@ interface NetworkShape extends Pick<PrivateNetworkOptions, "acceptsReloads" | "r
 /** Milliseconds. */
 const healthyWithin = 120_000;
 
-/** Steps that all scenarios share: opening a network, starting Cores, and waiting for the result. */
-export class Scene {
+/** One run of a scenario: its findings, and the steps that all share, such as opening a network and starting Cores. */
+export class ScenarioRun {
   readonly progress: Progress;
   readonly find: Findings;
-  readonly #options: SceneOptions;
-  readonly #networks: PrivateNetwork[] = [];
+  readonly #options: ScenarioRunOptions;
+  readonly #networks: LoopbackNetwork[] = [];
 
-  constructor(options: SceneOptions) {
+  constructor(options: ScenarioRunOptions) {
     this.#options = options;
     this.progress = new Progress(options.write, options.signal);
-    this.find = new Findings(options.name, this.progress.say);
+    this.find = new Findings(this.progress.say);
   }
 
   /** A network whose Cores have empty databases and do not run yet. */
-  async open({ count, ...rest }: NetworkShape): Promise<PrivateNetwork> {
-    const { binary, directory } = this.#options;
+  async open({ count, ...rest }: NetworkShape): Promise<LoopbackNetwork> {
     const quorum = Array.from({ length: count }, (_, index) => `v${String(index + 1).padStart(2, "0")}`);
-    const network = await PrivateNetwork.open({ binary, directory, quorum, ...rest });
+    const network = await LoopbackNetwork.open({ ...this.#options, quorum, ...rest });
     this.#networks.push(network);
     const create = async (): Promise<void> => {
       for (const name of quorum) await network.add(name);
@@ -55,8 +51,8 @@ export class Scene {
 
   /** Starts these validators, or all, at once. */
   async start(
-    network: PrivateNetwork,
-    validators: readonly Validator[] = network.validators,
+    network: LoopbackNetwork,
+    validators: readonly ValidatorPod[] = network.validators,
   ): Promise<Start> {
     const begun = performance.now();
     const answering = (): string => {
@@ -95,5 +91,5 @@ export interface Scenario {
   /** For `--only`. */
   readonly name: string;
   readonly title: string;
-  readonly play: (scene: Scene) => Promise<void>;
+  readonly play: (run: ScenarioRun) => Promise<void>;
 }

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from "node:timers/promises";
-import type { CoreState } from "../../../testkit/core/real/CoreRecorder.ts";
-import type { RealCore } from "../../../testkit/core/real/RealCore.ts";
+import type { CoreState } from "../../../../testkit/core/real/CoreRecorder.ts";
+import type { RealCore } from "../../../../testkit/core/real/RealCore.ts";
 
 export interface Observation extends CoreState {
   /** Milliseconds of performance.now(). */

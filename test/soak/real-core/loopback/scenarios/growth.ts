@@ -1,7 +1,7 @@
-import { freePort } from "../../../../testkit/network/freePort.ts";
+import { freePort } from "../../../../../testkit/network/freePort.ts";
 import { NetworkView } from "../NetworkView.ts";
-import type { PrivateNetwork, Start } from "../PrivateNetwork.ts";
-import type { Scenario, Scene } from "../Scene.ts";
+import type { LoopbackNetwork, Start } from "../LoopbackNetwork.ts";
+import type { Scenario, ScenarioRun } from "../ScenarioRun.ts";
 
 /** Timeout in milliseconds. The bars are shorter. */
 const patience = 120_000;
@@ -10,8 +10,12 @@ const patience = 120_000;
 const bars = { component: 15_000, ledgers: 15_000 };
 
 /** Measures how Cores that just started together, with no known peers, connect and begin to close ledgers. */
-async function measureGrowth(scene: Scene, network: PrivateNetwork, { answered, at }: Start): Promise<void> {
-  const { find, progress } = scene;
+async function measureGrowth(
+  run: ScenarioRun,
+  network: LoopbackNetwork,
+  { answered, at }: Start,
+): Promise<void> {
+  const { find, progress } = run;
   const view = new NetworkView(network);
   const count = network.validators.length;
   find.recordTime("all Cores answer, from the last start", answered - at);
@@ -30,7 +34,7 @@ async function measureGrowth(scene: Scene, network: PrivateNetwork, { answered, 
     () => `(${view.closing(at).length} of ${count}, ${view.connections()} connections)`,
   );
   find.within("every Core closes a ledger, from the last answer", performance.now() - answered, bars.ledgers);
-  await scene.healthy(view, at);
+  await run.healthy(view, at);
   find.recordTime("every agent calls its Core healthy, from the last answer", performance.now() - answered);
   find.recordTime("the list is published, from the last start", view.publishedAfter(at));
   find.record("connections", `${view.connections()} of ${(count * (count - 1)) / 2}`);
@@ -43,9 +47,9 @@ async function measureGrowth(scene: Scene, network: PrivateNetwork, { answered, 
 export const birth: Scenario = {
   name: "birth",
   title: "twelve Cores start at genesis, all at once, and know nobody",
-  play: async (scene) => {
-    const network = await scene.open({ count: 12, acceptsReloads: false });
-    await measureGrowth(scene, network, await scene.start(network));
+  play: async (run) => {
+    const network = await run.open({ count: 12, acceptsReloads: false });
+    await measureGrowth(run, network, await run.start(network));
   },
 };
 
@@ -56,12 +60,12 @@ export const outageOfAll: Scenario = {
   name: "outage",
   title:
     "twelve Cores and their agents end, and start at other addresses with nobody in their tables of peers",
-  play: async (scene) => {
-    const { find, progress } = scene;
-    const network = await scene.open({ count: 12, acceptsReloads: false });
+  play: async (run) => {
+    const { find, progress } = run;
+    const network = await run.open({ count: 12, acceptsReloads: false });
     const view = new NetworkView(network);
-    const { at } = await scene.start(network);
-    await scene.healthy(view, at);
+    const { at } = await run.start(network);
+    await run.healthy(view, at);
     const forgotten = await progress.during("all end", async () => {
       await Promise.all(network.validators.map((validator) => validator.crash()));
       let peers = 0;
@@ -73,6 +77,6 @@ export const outageOfAll: Scenario = {
     });
     find.record("known peers that were forgotten", forgotten);
     await progress.pass(`nobody runs, ledger ${view.ledger}`, outage);
-    await measureGrowth(scene, network, await scene.start(network));
+    await measureGrowth(run, network, await run.start(network));
   },
 };

@@ -1,22 +1,29 @@
 import { NetworkView } from "../NetworkView.ts";
-import type { Scenario } from "../Scene.ts";
+import type { Scenario } from "../ScenarioRun.ts";
+import type { ValidatorPod } from "../../ValidatorPod.ts";
 
 /** Milliseconds. */
 const connectedWithin = 5_000;
 
 const recognizedWithin = 30_000;
 
+/** Whether Core is connected to all planned peers that its agent sees. */
+async function isConfirmed(validator: ValidatorPod): Promise<boolean> {
+  const { apply, discovery } = await validator.status();
+  return discovery.hash !== null && discovery.hash === apply.confirmed;
+}
+
 export const unlistedCore: Scenario = {
   name: "unlisted-core",
   title:
     "a fourth Core is not listed, like a watcher, and then listed at an address that it does not call from",
-  play: async (scene) => {
-    const { find, progress } = scene;
-    const network = await scene.open({ count: 3, acceptsReloads: false });
+  play: async (run) => {
+    const { find, progress } = run;
+    const network = await run.open({ count: 3, acceptsReloads: false });
     const [...validators] = network.validators;
     const rest = new NetworkView(network, validators);
-    const first = await scene.start(network);
-    await scene.healthy(rest, first.at);
+    const first = await run.start(network);
+    await run.healthy(rest, first.at);
     const watcher = await progress.during("a database is made", () => network.add("v04"));
     const { answered, at } = await progress.during("it starts", () => network.startUnlisted([watcher]));
     const watch = network.watch(watcher);
@@ -36,13 +43,15 @@ export const unlistedCore: Scenario = {
     const dials = rest.dials(at, watcher.core.address);
     find.equals("dials of it by the agents of the three", dials, 0);
     const listed = performance.now();
-    await network.list(watcher, "127.0.0.2");
-    const recognized = (): number => validators.filter(({ confirmed }) => confirmed).length;
+    // Core listens on all of 127.0.0.0/8, and its own calls come from 127.0.0.1.
+    await watcher.report("127.0.0.2");
+    const recognized = async (): Promise<number> =>
+      (await Promise.all(validators.map(isConfirmed))).filter(Boolean).length;
     await progress.pass("the three see that it is listed", 1_000);
-    await progress.until("the three know it by its node id", 60_000, () => recognized() === 3);
+    await progress.until("the three know it by its node id", 60_000, async () => (await recognized()) === 3);
     find.within("known to all three by its node id", performance.now() - listed, recognizedWithin);
     await progress.pass("they run on", recognizedWithin);
-    find.equals("still known", recognized(), 3);
+    find.equals("still known", await recognized(), 3);
     find.none("of the three, agents that call a Core unhealthy", rest.unhealthy(at));
   },
 };

@@ -1,6 +1,6 @@
-import type { RecordedRequest } from "../../../testkit/core/real/CoreRecorder.ts";
-import type { PrivateNetwork } from "./PrivateNetwork.ts";
-import type { Validator } from "./Validator.ts";
+import type { RecordedRequest } from "../../../../testkit/core/real/CoreRecorder.ts";
+import type { LoopbackNetwork } from "./LoopbackNetwork.ts";
+import type { ValidatorPod } from "../ValidatorPod.ts";
 
 interface Node {
   readonly address: string;
@@ -27,10 +27,10 @@ export function findComponents(nodes: readonly Node[]): readonly (readonly strin
 
 /** Queries some of a network's validators for their latest state, or for events since a given time. */
 export class NetworkView {
-  readonly #network: PrivateNetwork;
-  readonly validators: readonly Validator[];
+  readonly #network: LoopbackNetwork;
+  readonly validators: readonly ValidatorPod[];
 
-  constructor(network: PrivateNetwork, validators: readonly Validator[] = network.validators) {
+  constructor(network: LoopbackNetwork, validators: readonly ValidatorPod[] = network.validators) {
     this.#network = network;
     this.validators = validators;
   }
@@ -55,7 +55,7 @@ export class NetworkView {
   }
 
   /** Validators that were connected to all others in their latest observation after `since`. */
-  meshed(since: number): readonly Validator[] {
+  meshed(since: number): readonly ValidatorPod[] {
     const addresses = this.validators.map(({ core }) => core.address);
     return this.validators.filter((validator) => {
       const connected = new Set(this.#network.watch(validator).last(since)?.connected);
@@ -64,7 +64,7 @@ export class NetworkView {
   }
 
   /** Validators that have closed a ledger that no validator had in its first observation after `since`. */
-  closing(since: number): readonly Validator[] {
+  closing(since: number): readonly ValidatorPod[] {
     const watches = this.validators.map((validator) => this.#network.watch(validator));
     const before = Math.max(...watches.map((watch) => watch.first(since, () => true)?.ledger ?? Infinity));
     return this.validators.filter(
@@ -73,7 +73,7 @@ export class NetworkView {
   }
 
   /** Validators whose agents reported a healthy Core after `since`. */
-  healthy(since: number): readonly Validator[] {
+  healthy(since: number): readonly ValidatorPod[] {
     return this.validators.filter(({ log }) => log.about("core.healthy", since).length > 0);
   }
 

@@ -1,6 +1,6 @@
 import { NetworkView } from "../NetworkView.ts";
-import type { PrivateNetwork } from "../PrivateNetwork.ts";
-import type { Scenario, Scene } from "../Scene.ts";
+import type { LoopbackNetwork } from "../LoopbackNetwork.ts";
+import type { Scenario, ScenarioRun } from "../ScenarioRun.ts";
 
 /** Milliseconds. */
 const connectedWithin = 10_000;
@@ -15,12 +15,12 @@ const quiet = 5_000;
 export const restart: Scenario = {
   name: "restart",
   title: "one of four Cores is restarted",
-  play: async (scene) => {
-    const { find, progress } = scene;
-    const network = await scene.open({ count: 4, acceptsReloads: true });
+  play: async (run) => {
+    const { find, progress } = run;
+    const network = await run.open({ count: 4, acceptsReloads: true });
     const view = new NetworkView(network);
-    const first = await scene.start(network);
-    await scene.healthy(view, first.at);
+    const first = await run.start(network);
+    await run.healthy(view, first.at);
     await progress.until("each is asked for its config-reload", 60_000, () => view.reloads(first.at) >= 4);
     const [victim, ...others] = network.validators;
     if (!victim) throw new Error("there is no Core to restart");
@@ -59,8 +59,8 @@ const afterwards = 15_000;
 const justBeforeCheck = 27_000;
 
 /** Pauses the first Core for `seconds`, and measures the recovery and the agents' reaction. */
-async function pauseCore(scene: Scene, network: PrivateNetwork, seconds: number): Promise<void> {
-  const { find, progress } = scene;
+async function pauseCore(run: ScenarioRun, network: LoopbackNetwork, seconds: number): Promise<void> {
+  const { find, progress } = run;
   const [victim, ...others] = network.validators;
   if (!victim) throw new Error("there is no Core to stop");
   const view = new NetworkView(network);
@@ -107,12 +107,12 @@ async function pauseCore(scene: Scene, network: PrivateNetwork, seconds: number)
 export const standstill: Scenario = {
   name: "standstill",
   title: "one of four Cores stands still (SIGSTOP) for 20 s, and for 70 s",
-  play: async (scene) => {
-    const network = await scene.open({ count: 4, acceptsReloads: true });
+  play: async (run) => {
+    const network = await run.open({ count: 4, acceptsReloads: true });
     const view = new NetworkView(network);
-    const { at } = await scene.start(network);
-    await scene.healthy(view, at);
-    await scene.progress.until("each is asked for its config-reload", 60_000, () => view.reloads(at) >= 4);
-    for (const seconds of [20, 70]) await pauseCore(scene, network, seconds);
+    const { at } = await run.start(network);
+    await run.healthy(view, at);
+    await run.progress.until("each is asked for its config-reload", 60_000, () => view.reloads(at) >= 4);
+    for (const seconds of [20, 70]) await pauseCore(run, network, seconds);
   },
 };

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
-import { findLongestGap } from "./ledgerGaps.ts";
+import { findLongestGap } from "./findLongestGap.ts";
 
 const eachSecond = (...ledgers: number[]) => ledgers.map((ledger, atSeconds) => ({ atSeconds, ledger }));
 

@@ -1,17 +1,21 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
-import { Findings, renderTable } from "./Findings.ts";
+import { renderOutcomes } from "../Row.ts";
+import { Findings } from "./Findings.ts";
 
 it("findings become a table with a verdict where something was asked for", () => {
   const said: string[] = [];
-  const birth = new Findings("birth", (line) => said.push(line));
+  const birth = new Findings((line) => said.push(line));
   birth.within("one component", 1_640, 15_000);
   birth.record("connections", 48);
-  const restart = new Findings("restart", (line) => said.push(line));
+  const restart = new Findings((line) => said.push(line));
   restart.equals("config-reloads", 2, 1);
   restart.none("dials of a connected peer", []);
   assert.equal(
-    renderTable([...birth.all, ...restart.all]),
+    renderOutcomes([
+      { scenario: "birth", rows: birth.rows },
+      { scenario: "restart", rows: restart.rows },
+    ]),
     `| scenario | measured                  | figure | must be      | verdict |
 | -------- | ------------------------- | ------ | ------------ | ------- |
 | birth    | one component             | 1.6 s  | 15 s at most | held    |
@@ -23,11 +27,11 @@ it("findings become a table with a verdict where something was asked for", () =>
 });
 
 it("the first three unexpected items are listed", () => {
-  const findings = new Findings("s", () => undefined);
+  const findings = new Findings(() => undefined);
   findings.none("complaints", ["a", "b", "c", "d", "e"]);
   findings.failed(new Error("not within 5 ms:\n  a Core answers"));
   assert.deepEqual(
-    findings.all.map(({ figure, held }) => [figure, held]),
+    findings.rows.map(({ agents, bound }) => [agents, bound?.held]),
     [
       ["a; b; c and 2 more", false],
       ["not within 5 ms: a Core answers", false],

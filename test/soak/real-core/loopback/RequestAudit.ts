@@ -1,8 +1,8 @@
 import type { Findings } from "./Findings.ts";
-import type { PrivateNetwork } from "./PrivateNetwork.ts";
-import type { Validator } from "./Validator.ts";
+import type { LoopbackNetwork } from "./LoopbackNetwork.ts";
+import type { ValidatorPod } from "../ValidatorPod.ts";
 
-/** Tracks agents' requests to their Cores across all scenarios, and whether the Cores survived them. */
+/** Tracks agents' requests to their Cores across all scenarios, and whether both survived them. */
 export class RequestAudit {
   readonly #repeated: string[] = [];
   readonly #hasty: string[] = [];
@@ -10,13 +10,13 @@ export class RequestAudit {
   #crossed = 0;
 
   /** Call this before closing the network. */
-  async note(scenario: string, { validators }: PrivateNetwork): Promise<void> {
+  async note(scenario: string, { crashes, validators }: LoopbackNetwork): Promise<void> {
+    this.#ended.push(...crashes);
     for (const validator of validators) {
       const name = `${scenario} ${validator.name}`;
       this.#repeated.push(...repeatedDials(validator).map((complaint) => `${name}: ${complaint}`));
       this.#hasty.push(...hastyReloads(validator).map((how) => `${name}: ${how}`));
-      this.#ended.push(...validator.core.crashes.map((code) => `${name}: ${code}`));
-      this.#crossed += await validator.core.countRedundantDials();
+      this.#crossed += await validator.core.redundantDials();
     }
   }
 
@@ -24,15 +24,15 @@ export class RequestAudit {
     find.none("dials of a peer that /peers had shown as connected", this.#repeated);
     find.record("dials that crossed the peer's own, by the Cores' logs", this.#crossed);
     find.none("config-reloads of a Core that was not healthy", this.#hasty);
-    find.none("Cores that ended unasked", this.#ended);
+    find.none("Cores and agents that ended unasked", this.#ended);
   }
 }
 
-function repeatedDials({ core }: Validator): readonly string[] {
+function repeatedDials({ core }: ValidatorPod): readonly string[] {
   return core.requests.flatMap(({ complaint }) => complaint ?? []);
 }
 
-function hastyReloads({ core }: Validator): readonly string[] {
+function hastyReloads({ core }: ValidatorPod): readonly string[] {
   const reloads = core.requests.filter(({ target }) => target.includes("config-reload"));
   const hasty = reloads.filter(
     ({ state, ledgerAgeSeconds, ledger, authenticatedPeers }) =>
