@@ -1,5 +1,5 @@
 import type { Clock } from "../../lib/runtime/Clock.ts";
-import type { SimulatedTime } from "./SimulatedTime.ts";
+import { type VirtualClock, virtualEpochMs } from "./VirtualClock.ts";
 
 const sleeping = Symbol("sleeping");
 
@@ -15,11 +15,11 @@ function sleepersUnder(signal: AbortSignal & { [sleeping]?: Set<() => void> }): 
 }
 
 /**
- * Time as one simulated process sees it: its wall clock may be off and jump, its monotonic clock may run fast or slow,
- * and while the process is paused none of its timers fires; those that were due fire when it resumes.
+ * A virtual clock as one simulated process sees it: its wall clock may be off and jump, its monotonic clock may run
+ * fast or slow, and while the process is paused none of its timers fires; those that were due fire when it resumes.
  */
 export class ProcessClock implements Clock {
-  readonly #time: SimulatedTime;
+  readonly #time: VirtualClock;
   readonly #speed: number;
   /** True time at which the process began. */
   readonly start: number;
@@ -32,19 +32,19 @@ export class ProcessClock implements Clock {
   wallOffset: number;
 
   /** `speed`: milliseconds of this clock in one true millisecond. */
-  constructor(time: SimulatedTime, options: { readonly speed: number; readonly wallOffset: number }) {
+  constructor(time: VirtualClock, options: { readonly speed: number; readonly wallOffset: number }) {
     this.#time = time;
     this.#speed = options.speed;
-    this.start = time.now();
+    this.start = time.monotonic();
     this.wallOffset = options.wallOffset;
   }
 
   now(): number {
-    return Date.UTC(2026, 0, 1) + Math.round(this.#time.now() + this.wallOffset);
+    return virtualEpochMs + Math.round(this.#time.monotonic() + this.wallOffset);
   }
 
   monotonic(): number {
-    return (this.#time.now() - this.start) * this.#speed;
+    return (this.#time.monotonic() - this.start) * this.#speed;
   }
 
   sleep(milliseconds: number, signal: AbortSignal): Promise<void> {
@@ -68,13 +68,13 @@ export class ProcessClock implements Clock {
 
   pause(): void {
     this.#paused = true;
-    this.#pausedAt = this.#time.now();
+    this.#pausedAt = this.#time.monotonic();
   }
 
   resume(): void {
     if (!this.#paused) return;
     this.#paused = false;
-    this.#resumedAt = this.#time.now();
+    this.#resumedAt = this.#time.monotonic();
     for (const wake of this.#held.splice(0)) wake();
   }
 
@@ -90,13 +90,13 @@ export class ProcessClock implements Clock {
 
   /** True if the process was paused at any time in the last `milliseconds`. */
   stoodStill(milliseconds: number): boolean {
-    return this.#paused || this.#resumedAt >= this.#time.now() - milliseconds;
+    return this.#paused || this.#resumedAt >= this.#time.monotonic() - milliseconds;
   }
 
   /** Duration of the last pause, in milliseconds. */
   get lastPause(): number {
     if (this.#pausedAt === -Infinity) return 0;
-    return (this.#paused ? this.#time.now() : this.#resumedAt) - this.#pausedAt;
+    return (this.#paused ? this.#time.monotonic() : this.#resumedAt) - this.#pausedAt;
   }
 
   /** Calls `wake` now, or when the process resumes. */

@@ -9,7 +9,7 @@ import { ModelCoreApi } from "../../../testkit/core/fake/ModelCoreApi.ts";
 import { ModelProbe } from "../../../testkit/core/fake/ModelProbe.ts";
 import { ProcessClock } from "../../../testkit/time/ProcessClock.ts";
 import { SeededRandom } from "../../../testkit/time/SeededRandom.ts";
-import { SimulatedTime } from "../../../testkit/time/SimulatedTime.ts";
+import { VirtualClock } from "../../../testkit/time/VirtualClock.ts";
 import { makeValidator } from "../../../testkit/fixtures/makeValidator.ts";
 
 const passphrase = knownPassphrases.get("testnet") ?? "";
@@ -48,7 +48,7 @@ export interface StartingValidatorsOptions {
  * simulated time. Discovery and publishing are replaced by a list that grows with each start.
  */
 export class StartingValidators {
-  readonly time: SimulatedTime;
+  readonly time: VirtualClock;
   readonly cores: readonly CoreModel[];
   readonly network: FakeNetwork;
   readonly #clock: ProcessClock;
@@ -62,7 +62,7 @@ export class StartingValidators {
     const random = new SeededRandom(options.seed);
     this.#options = options;
     this.#random = random;
-    this.time = new SimulatedTime(random.fork());
+    this.time = new VirtualClock(random.fork());
     this.#clock = new ProcessClock(this.time, { speed: 1, wallOffset: 0 });
     this.network = new FakeNetwork({ random: random.fork() });
     this.cores = options.pods.map((_pod, index) => this.#core(index));

@@ -66,7 +66,7 @@ export class DropRules {
   }
 
   started(validator: Validator, { core }: ValidatorPod): void {
-    this.#origins.set(core, { validator, since: this.#world.time.now() });
+    this.#origins.set(core, { validator, since: this.#world.time.monotonic() });
   }
 
   /** True for a validator of the cluster, as opposed to a watcher or a public peer. */
@@ -144,15 +144,15 @@ export class DropRules {
       rules.violated(`${what}, which is not in its quorum set, while Core searches for its quorum`);
     if (
       this.isForeign(core, wanted) &&
-      attempts.some((each) => this.isForeign(core, each.wanted) && each.at > time.now() - foreignPause)
+      attempts.some((each) => this.isForeign(core, each.wanted) && each.at > time.monotonic() - foreignPause)
     )
       rules.violated(`${what}, its second drop for another namespace`);
     const inVain = attempts.filter(
       (each) =>
-        each.wanted === wanted && !each.helped && !each.isExcused && each.at > time.now() - flapWindow,
+        each.wanted === wanted && !each.helped && !each.isExcused && each.at > time.monotonic() - flapWindow,
     );
     if (inVain.length >= mostInVain) rules.violated(`${what} again, after ${inVain.length} drops in vain`);
-    const attempt = { at: time.now(), wanted, startedOn, helped: false, isExcused: false };
+    const attempt = { at: time.monotonic(), wanted, startedOn, helped: false, isExcused: false };
     const { tracking } = wanted;
     this.#attempts.set(agent, [...attempts, attempt]);
     // A connection that comes and is evicted at once is no help.
@@ -165,9 +165,9 @@ export class DropRules {
   /** Records the addresses that an agent knows. Its loop is level-triggered, and misses a pod that is shown only briefly. */
   viewChanged(process: SimulatedProcess, added: readonly string[], removed: readonly string[]): void {
     const { cluster, time } = this.#world;
-    for (const address of added) if (!process.seen.has(address)) process.seen.set(address, time.now());
+    for (const address of added) if (!process.seen.has(address)) process.seen.set(address, time.monotonic());
     for (const address of removed) {
-      const shownFor = time.now() - (process.seen.get(address) ?? -Infinity);
+      const shownFor = time.monotonic() - (process.seen.get(address) ?? -Infinity);
       if (added.includes(address) || shownFor >= reconciledWithin.disturbed) continue;
       const pod = cluster.running().find((each) => each.pod.agent?.process === process)?.pod;
       const isCalm =
@@ -182,15 +182,15 @@ export class DropRules {
   /** Checks that dead connections go long before Core's own timeout. */
   check(agent: SimulatedAgent, pod: ValidatorPod): void {
     const { cluster, rules, time } = this.#world;
-    if (pod.dropPeers === "never" || time.now() - cluster.vanishedAt > surelySeen) return;
+    if (pod.dropPeers === "never" || time.monotonic() - cluster.vanishedAt > surelySeen) return;
     const before = this.#dueSince.get(agent);
     const due = cluster.network
       .connectionsOf(pod.core)
       .filter((each) => each.dead && this.#isDue(agent, pod, each));
-    const since = new Map(due.map(({ other }) => [other, before?.get(other) ?? time.now()]));
+    const since = new Map(due.map(({ other }) => [other, before?.get(other) ?? time.monotonic()]));
     this.#dueSince.set(agent, since);
     for (const [other, at] of since)
-      if (time.now() - at > dropsWithin)
+      if (time.monotonic() - at > dropsWithin)
         rules.violated(
           `${agent.process.name} keeps the dead connection with ${other.key}, which answers elsewhere`,
         );
@@ -236,7 +236,7 @@ export class DropRules {
     const origin = this.#origins.get(other);
     if (!origin || origin.validator.watches || origin.validator.pod?.core !== other) return false;
     const { apply, discovery } = agent.status();
-    const isOld = this.#world.time.now() - origin.since > surelySeen;
+    const isOld = this.#world.time.monotonic() - origin.since > surelySeen;
     return (
       apply.peers.some(({ peerString }) => peerString === other.address) ||
       (isOld && (discovery.ageSeconds ?? Infinity) < 50)
@@ -259,7 +259,7 @@ export class DropRules {
       return false;
     const [own, others] = [core, other].map((each) => this.#origins.get(each)?.validator.namespace);
     const last = core.drops.findLast(({ connection }) => connection.other.key === other.key);
-    if (last && this.#world.time.now() - last.at < (own === others ? deadPause.own : deadPause.foreign))
+    if (last && this.#world.time.monotonic() - last.at < (own === others ? deadPause.own : deadPause.foreign))
       return false;
     return (
       process.seen.has(address) &&

@@ -57,7 +57,7 @@ export class DroppedPeerRules {
     if (agent.heardAtLastDrop && agent.look?.isClosing === true && !cluster.network.hearsQuorum(core))
       rules.violated(`${what}, through which Core hears its quorum`);
     const drop: DroppedPeer = {
-      at: time.now(),
+      at: time.monotonic(),
       connection,
       bystanders: outboundOf(kept),
       run: core.tracking,

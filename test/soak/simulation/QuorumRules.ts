@@ -28,9 +28,9 @@ export class QuorumRules {
       this.#behindSince.delete(agent);
       return;
     }
-    const since = this.#behindSince.get(agent) ?? time.now();
+    const since = this.#behindSince.get(agent) ?? time.monotonic();
     this.#behindSince.set(agent, since);
-    if (time.now() - since <= longestBehind) return;
+    if (time.monotonic() - since <= longestBehind) return;
     this.#behindSince.delete(agent);
     const peers = cluster.network
       .connectionsOf(pod.core)
@@ -50,7 +50,7 @@ export class QuorumRules {
     const nextAttempt = core.database.peers.get(peering.outside.path.address)?.nextAttempt ?? 0;
     const connections = network.connectionsOf(core);
     return (
-      nextAttempt <= time.now() ||
+      nextAttempt <= time.monotonic() ||
       outboundOf(connections).length >= effectiveLimit(core.outboundSlots, connections)
     );
   }

@@ -22,7 +22,7 @@ export class RoomRules {
   dialing({ look, process }: SimulatedAgent, pod: ValidatorPod, address: string): void {
     const { core } = pod;
     const asked = this.#asked.get(core) ?? new Map<string, number[]>();
-    this.#asked.set(core, asked.set(address, [...(asked.get(address) ?? []), this.#world.time.now()]));
+    this.#asked.set(core, asked.set(address, [...(asked.get(address) ?? []), this.#world.time.monotonic()]));
     if (!look || !this.#needsUnlisted(core)) return;
     // An agent can't tell the address of a pod that was gone before its start from a Service's.
     const isKnown = ({ begunAt, other }: FakeConnection): boolean =>

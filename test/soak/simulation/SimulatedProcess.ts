@@ -4,13 +4,13 @@ import { ApiLine } from "../../../testkit/api/ApiLine.ts";
 import { FaultyApi, type FaultyApiOptions } from "../../../testkit/api/FaultyApi.ts";
 import { ProcessClock } from "../../../testkit/time/ProcessClock.ts";
 import type { SeededRandom } from "../../../testkit/time/SeededRandom.ts";
-import type { SimulatedTime } from "../../../testkit/time/SimulatedTime.ts";
+import type { VirtualClock } from "../../../testkit/time/VirtualClock.ts";
 import { type Trace, TraceLog } from "./Trace.ts";
 import { fairWeather, type Weather } from "../../../testkit/api/Weather.ts";
 
 export interface SimulatedProcessOptions {
   readonly name: string;
-  readonly time: SimulatedTime;
+  readonly time: VirtualClock;
   readonly random: SeededRandom;
   readonly trace: Trace;
   /** The API server, as this caller sees it. */
@@ -49,7 +49,7 @@ export class SimulatedProcess {
     const { onLine = () => undefined } = options;
     this.#options = options;
     this.name = name;
-    this.startedAt = time.now();
+    this.startedAt = time.monotonic();
     this.clock = new ProcessClock(time, { speed, wallOffset });
     this.log = new TraceLog(trace, name, onLine);
     this.line = new ApiLine(this.clock, random);

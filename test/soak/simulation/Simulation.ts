@@ -18,7 +18,7 @@ import { SimulatedAgent } from "./SimulatedAgent.ts";
 import { SimulatedCluster } from "./SimulatedCluster.ts";
 import { hiddenNetwork, networkChoices } from "./SimulatedNetwork.ts";
 import { SimulatedProcess } from "./SimulatedProcess.ts";
-import { SimulatedTime } from "../../../testkit/time/SimulatedTime.ts";
+import { VirtualClock } from "../../../testkit/time/VirtualClock.ts";
 import { SimulatedWebhook } from "./SimulatedWebhook.ts";
 import { SourceRules } from "./SourceRules.ts";
 import { Trace } from "./Trace.ts";
@@ -70,7 +70,8 @@ const lateness = [10_000, 90_000] as const;
 /** A whole fleet in one process. Owns, starts and stops its components. */
 export class Simulation {
   readonly random: SeededRandom;
-  readonly time: SimulatedTime;
+  /** The true time is its `monotonic()`. Each process has its own view of it. */
+  readonly time: VirtualClock;
   readonly clock: ProcessClock;
   readonly trace: Trace;
   readonly cluster: SimulatedCluster;
@@ -97,9 +98,9 @@ export class Simulation {
   constructor(seed: number) {
     const random = new SeededRandom(seed);
     this.random = random;
-    this.time = new SimulatedTime(random.fork());
+    this.time = new VirtualClock(random.fork());
     this.clock = new ProcessClock(this.time, { speed: 1, wallOffset: 0 });
-    this.trace = new Trace(() => this.time.now());
+    this.trace = new Trace(() => this.time.monotonic());
     this.fenced = random.chance(0.8);
     this.source = random.chance(0.8) ? "auto" : "endpointslices";
     this.cluster = new SimulatedCluster({
@@ -119,8 +120,8 @@ export class Simulation {
     this.cluster.staticEntries = this.peering.staticPeers.map(truthEntry);
     for (const core of this.peering.publicPeers.cores)
       if (this.peering.isStatic(core)) this.#cores.set(core.address, core);
-    this.rules = new Rules(this.cluster.truth, this.trace, this.cluster.namespaces, () => this.time.now());
-    this.sourceRules = new SourceRules(this.rules, () => this.time.now());
+    this.rules = new Rules(this.cluster.truth, this.trace, this.cluster.namespaces, () => this.time.monotonic());
+    this.sourceRules = new SourceRules(this.rules, () => this.time.monotonic());
     this.#coreRules = new CoreRules({ rules: this.rules, truth: this.cluster.truth, cores: this.#cores });
   }
 
@@ -189,7 +190,7 @@ export class Simulation {
       staticPeers: this.peering.staticPeers,
       probe: new ModelProbe(this.cluster.network, pod.core),
       onConnect: (from, address) => this.#onConnect(from, validator, pod, address),
-      time: () => this.time.now(),
+      time: () => this.time.monotonic(),
       hearsQuorum: () => this.cluster.network.hearsQuorum(pod.core),
       onLook: (looking) => this.droppedPeerRules.looked(looking),
       onReload: (reloading) => {
@@ -270,7 +271,7 @@ export class Simulation {
           if (pod) this.dropRules.madeRoom(pod, String(fields["peer"]));
           if (!this.calm) void this.befall(this.peering.outside?.drawAfterDrop());
         }
-        if (event === "discovery.synced") process.syncedAt = time.now();
+        if (event === "discovery.synced") process.syncedAt = time.monotonic();
         if (event === "discovery.failed") process.hasFailed = true;
       },
       onCrash: (error) => {
@@ -328,7 +329,7 @@ export class Simulation {
       .catch(() => undefined);
     const { data } = copy ?? {};
     if (pod.agent) pod.agent.mount.bring(data);
-    else swapMount(pod, data, this.time.now());
+    else swapMount(pod, data, this.time.monotonic());
   }
 
   #onConnect(agent: SimulatedAgent, validator: Validator, pod: ValidatorPod, address: string): void {

@@ -49,7 +49,7 @@ class Watcher {
         this.#world.dropRules.check(agent, pod);
         this.#world.quorumRules.check(agent, pod);
       }
-      if (this.#world.time.now() % callPeriod === 0) this.#world.peering.callIn();
+      if (this.#world.time.monotonic() % callPeriod === 0) this.#world.peering.callIn();
       this.start();
     });
   }
@@ -123,7 +123,7 @@ export async function simulate(seed: number): Promise<Outcome> {
   const faults = await befall(world, beginning + random.integer(60_000, 180_000));
   if (random.chance(forgetting)) await world.befall(coreFaults.amnesia(world));
   await settle(world);
-  const ended = time.now();
+  const ended = time.monotonic();
   await recover(world, ended + recovery);
   await awaitNextChecks(world);
   for (const what of await findUnsettled(world)) rules.violated(`60 s after the last fault: ${what}`);
@@ -133,7 +133,7 @@ export async function simulate(seed: number): Promise<Outcome> {
   const { violations, publications } = rules;
   const digest = trace.digest();
   const reported = { trace: trace.lines, shortened: violations.length > 0 ? trace.shortened() : [] };
-  return { seed, violations, ...reported, digest, faults, publications, duration: time.now() };
+  return { seed, violations, ...reported, digest, faults, publications, duration: time.monotonic() };
 }
 
 /**
@@ -146,32 +146,32 @@ async function recover(world: Simulation, until: number): Promise<void> {
   const dialedAgain = 2 * until - recovery - beginning;
   let namedBy: number | undefined;
   let electedBy: number | undefined;
-  for (let end = until; time.now() < end;) {
+  for (let end = until; time.monotonic() < end;) {
     const { publications } = rules;
     const missing = missingPairs(world);
-    await time.runUntil(Math.min(end, time.now() + step));
+    await time.runUntil(Math.min(end, time.monotonic() + step));
     if (rules.publications > publications)
-      end = Math.max(end, Math.min(until + longestWait, time.now() + delivery));
-    const left = end - time.now();
-    if (left < afterSecondCheck && isHeldBack(world)) end = time.now() + afterSecondCheck;
+      end = Math.max(end, Math.min(until + longestWait, time.monotonic() + delivery));
+    const left = end - time.monotonic();
+    if (left < afterSecondCheck && isHeldBack(world)) end = time.monotonic() + afterSecondCheck;
     const catchesUp = cluster.validators.some(({ pod }) => pod?.core.tracking?.catchUp !== undefined);
-    if (catchesUp || holdsDeadSocket(world)) end = Math.max(end, time.now() + afterCatchUp);
+    if (catchesUp || holdsDeadSocket(world)) end = Math.max(end, time.monotonic() + afterCatchUp);
     if (left <= step && (isUnreached(world) || isSearching(world)))
-      end = Math.max(end, Math.min(dialedAgain, time.now() + 5 * step));
+      end = Math.max(end, Math.min(dialedAgain, time.monotonic() + 5 * step));
     if (left <= step && isRegrouping(world))
-      end = Math.max(end, Math.min(until + longestWait, time.now() + 5 * step));
+      end = Math.max(end, Math.min(until + longestWait, time.monotonic() + 5 * step));
     if (missingPairs(world).some((pair) => !missing.includes(pair)))
-      end = Math.max(end, Math.min(until + longestWait, time.now() + afterCatchUp));
+      end = Math.max(end, Math.min(until + longestWait, time.monotonic() + afterCatchUp));
     if (left < afterCrdGone && missesCrd(world))
-      end = Math.max(end, Math.min(until + crdGone, time.now() + afterCrdGone));
+      end = Math.max(end, Math.min(until + crdGone, time.monotonic() + afterCrdGone));
     const toName = left <= step ? await timeToName(world) : 0;
     if (toName > 0) {
-      namedBy ??= time.now() + toName;
-      end = Math.max(end, Math.min(namedBy, time.now() + 5 * step));
+      namedBy ??= time.monotonic() + toName;
+      end = Math.max(end, Math.min(namedBy, time.monotonic() + 5 * step));
     }
     if (left <= step && (await isProtected(world))) {
-      electedBy ??= time.now() + protection;
-      end = Math.max(end, Math.min(electedBy, time.now() + 5 * step));
+      electedBy ??= time.monotonic() + protection;
+      end = Math.max(end, Math.min(electedBy, time.monotonic() + 5 * step));
     }
   }
 }
@@ -186,13 +186,13 @@ async function awaitNextChecks(world: Simulation): Promise<void> {
     const connections = cluster.network.connectionsOf(core);
     const isFree =
       connections.filter(({ direction }) => direction === "outbound").length < core.outboundSlots;
-    const isRecent = connections.some(({ authenticatedAt }) => authenticatedAt > time.now() - afterCatchUp);
+    const isRecent = connections.some(({ authenticatedAt }) => authenticatedAt > time.monotonic() - afterCatchUp);
     return peering.isCrowded(core) && (isFree || isRecent);
   };
   const isOpen = (): boolean => isUnreached(world) || missingConnections(world).length > 0;
-  const end = time.now() + 2 * afterCatchUp;
-  while (time.now() < end && isOpen() && cluster.running().some(({ pod }) => isChanging(pod)))
-    await time.runUntil(time.now() + step);
+  const end = time.monotonic() + 2 * afterCatchUp;
+  while (time.monotonic() < end && isOpen() && cluster.running().some(({ pod }) => isChanging(pod)))
+    await time.runUntil(time.monotonic() + step);
 }
 
 /** Core may end a connection at any time, as for a preferred peer. Its agent sees that at its next check. */
@@ -234,7 +234,7 @@ function holdsDeadSocket({ cluster }: Simulation): boolean {
 
 /** Cores find public peers by themselves, at any time. That may complete a quorum, or show that one of them is behind. */
 function isRegrouping(world: Simulation): boolean {
-  const since = world.time.now() - 2 * afterCatchUp;
+  const since = world.time.monotonic() - 2 * afterCatchUp;
   return world.cluster
     .running()
     .some(
@@ -268,12 +268,12 @@ async function befall(world: Simulation, atLeastUntil: number): Promise<number> 
   const { random, time } = world;
   let until = atLeastUntil;
   let count = 0;
-  while (time.now() < until) {
-    await time.runUntil(Math.min(until, time.now() + random.integer(...pauses)));
+  while (time.monotonic() < until) {
+    await time.runUntil(Math.min(until, time.monotonic() + random.integer(...pauses)));
     const fault = drawFault(world);
     if (!fault) continue;
     count += 1;
-    until = Math.max(until, time.now() + (fault.needs ?? 0));
+    until = Math.max(until, time.monotonic() + (fault.needs ?? 0));
     await world.befall(fault);
   }
   return count;

@@ -14,19 +14,19 @@ async function replacePod({ cluster, random, time, trace }: Simulation): Promise
   await cluster.startPod(validator);
   const core = validator.pod?.core;
   core?.stop();
-  await time.runUntil(time.now() + random.integer(4_000, 20_000));
+  await time.runUntil(time.monotonic() + random.integer(4_000, 20_000));
   core?.start();
 }
 
 async function watch({ cluster, time }: Simulation): Promise<void> {
   const { network } = cluster;
-  const end = time.now() + watched.most;
+  const end = time.monotonic() + watched.most;
   const isBehind = (): boolean =>
     cluster
       .running()
       .some(({ pod: { core } }) => network.hearsQuorumAlone(core) && !network.hearsQuorum(core));
-  await time.runUntil(time.now() + watched.least);
-  while (time.now() < end && isBehind()) await time.runUntil(time.now() + 1_000);
+  await time.runUntil(time.monotonic() + watched.least);
+  while (time.monotonic() < end && isBehind()) await time.runUntil(time.monotonic() + 1_000);
 }
 
 /** Restarts a validator and the way to its quorum in a calm fleet, where no further fault can end a stall by chance. */

@@ -8,7 +8,7 @@ import { SimulatedAgent } from "../SimulatedAgent.ts";
 import { SimulatedCluster } from "../SimulatedCluster.ts";
 import { networkChoices } from "../SimulatedNetwork.ts";
 import { SimulatedProcess } from "../SimulatedProcess.ts";
-import { SimulatedTime } from "../../../../testkit/time/SimulatedTime.ts";
+import { VirtualClock } from "../../../../testkit/time/VirtualClock.ts";
 import { SimulatedWebhook } from "../SimulatedWebhook.ts";
 import { Trace } from "../Trace.ts";
 import type { Validator, ValidatorPod } from "../Validator.ts";
@@ -21,15 +21,16 @@ const weather = { ...fairWeather, latency: 0 };
 
 /** One network of many validators, each with an agent, on which nothing goes wrong except that pods restart. */
 export class LargeSimulation {
-  readonly time: SimulatedTime;
+  /** The true time is its `monotonic()`. Each process has its own view of it. */
+  readonly time: VirtualClock;
   readonly cluster: SimulatedCluster;
   readonly #random: SeededRandom;
   readonly #trace: Trace;
 
   constructor(seed: number) {
     this.#random = new SeededRandom(seed);
-    this.time = new SimulatedTime(this.#random.fork());
-    this.#trace = new Trace(() => this.time.now());
+    this.time = new VirtualClock(this.#random.fork());
+    this.#trace = new Trace(() => this.time.monotonic());
     this.cluster = new SimulatedCluster({
       clock: new ProcessClock(this.time, { speed: 1, wallOffset: 0 }),
       quorum: defaultQuorum,
@@ -58,7 +59,7 @@ export class LargeSimulation {
   }
 
   async live(milliseconds: number): Promise<void> {
-    await this.time.runUntil(this.time.now() + milliseconds);
+    await this.time.runUntil(this.time.monotonic() + milliseconds);
     // Nothing reads these records, and they would exhaust memory.
     this.#trace.lines.length = 0;
     for (const core of this.#cores()) core.requests.length = 0;
@@ -112,7 +113,7 @@ export class LargeSimulation {
       probe: new ModelProbe(this.cluster.network, pod.core),
       onConnect: ignore,
       onReload: ignore,
-      time: () => this.time.now(),
+      time: () => this.time.monotonic(),
     });
     pod.agent = agent;
     process.run((signal) => agent.agent.run(signal));

@@ -19,10 +19,10 @@ function say(line: string): void {
 
 /** Reports the virtual time (seconds) and the CPU time per agent (milliseconds) that the world takes to settle. */
 async function settle(world: LargeSimulation): Promise<string> {
-  const [from, { user }] = [world.time.now(), process.cpuUsage()];
+  const [from, { user }] = [world.time.monotonic(), process.cpuUsage()];
   await world.settle();
   const spent = (process.cpuUsage().user - user) / 1_000 / world.cluster.validators.length;
-  return `connected after ${(world.time.now() - from) / 1_000} s, ${spent.toFixed(1)} ms of processor for each agent`;
+  return `connected after ${(world.time.monotonic() - from) / 1_000} s, ${spent.toFixed(1)} ms of processor for each agent`;
 }
 
 async function describe(world: LargeSimulation): Promise<string> {
@@ -61,11 +61,11 @@ async function main(): Promise<void> {
   say(`${count} validators start: ${await settle(world)}`);
   const pods = [...world.cluster.validators];
   for (let step = 1; step <= steps; step += 1) {
-    await world.live((step - 0.5) * period - world.time.now());
+    await world.live((step - 0.5) * period - world.time.monotonic());
     const replaced = pods.splice(0, Math.ceil(count / steps));
     await world.restart(replaced);
     say(`${replaced.length} restart, ${step} of ${steps}: ${await settle(world)}`);
-    await world.live(step * period - world.time.now());
+    await world.live(step * period - world.time.monotonic());
     say(await describe(world));
   }
 }
