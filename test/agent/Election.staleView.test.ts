@@ -15,7 +15,7 @@ import { ModelProbe } from "../../testkit/core/fake/ModelProbe.ts";
 import { MemoryApi } from "../../testkit/api/memory/MemoryApi.ts";
 import { openPeersObjects } from "../../testkit/api/memory/openNamespace.ts";
 import { peersObjects } from "../../testkit/api/peersObjects.ts";
-import { TroubledApi } from "../../testkit/api/TroubledApi.ts";
+import { FaultyApi } from "../../testkit/api/FaultyApi.ts";
 import { SeededRandom } from "../../testkit/time/SeededRandom.ts";
 import { RecordedLog } from "../../testkit/programs/RecordedLog.ts";
 import { VirtualClock } from "../../testkit/time/VirtualClock.ts";
@@ -28,7 +28,7 @@ const { signal } = new AbortController();
 const noDirectory = { read: async () => undefined, watch: () => ({ close: async () => undefined }) };
 
 /** The agent may no longer read validators. It keeps its open watches and its rights to the Lease. */
-function loseRights(api: TroubledApi | undefined): void {
+function loseRights(api: FaultyApi | undefined): void {
   assert.ok(api);
   api.before = ({ kind }) => {
     if (["StellarNode", "EndpointSlice"].includes(kind))
@@ -80,7 +80,7 @@ describe("candidates that lost the right to read validators", () => {
       for (const object of [objects.node(`v${index}`), slice]) await server.create(object, { signal });
     };
     for (const index of indices) await create(index);
-    const sights = indices.map(() => new TroubledApi(clock, server));
+    const sights = indices.map(() => new FaultyApi(clock, server));
     for (const [at, index] of indices.entries()) startAgent(t, index, sights[at] ?? server, clock);
     await clock.advance(2 * minute);
     const peers = indices.map((index) => ({ ...makePeer(index), namespace, pod: `v${index}-0` }));

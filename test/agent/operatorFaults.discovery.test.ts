@@ -7,7 +7,7 @@ import { readStoredDocument, type StoredDocument } from "../../agent/publish/rea
 import type { Peer } from "../../lib/contract/Peer.ts";
 import { renderPeers } from "../../lib/contract/renderPeers.ts";
 import { ApiError } from "../../lib/kube/ApiError.ts";
-import { TroubledApi } from "../../testkit/api/TroubledApi.ts";
+import { FaultyApi } from "../../testkit/api/FaultyApi.ts";
 import { VirtualClock } from "../../testkit/time/VirtualClock.ts";
 import { ApplierAmongCores } from "../../testkit/programs/ApplierAmongCores.ts";
 import { objects } from "../../testkit/fixtures/objects.ts";
@@ -33,10 +33,10 @@ function validators(count: number): { nodes: unknown[]; slices: unknown[] } {
 /** Starts a Discovery that finds `v` in pod `v-0`, and waits for its first view. */
 async function discover(
   t: TestContext,
-): Promise<{ api: TroubledApi; clock: VirtualClock; running: RunningDiscovery }> {
+): Promise<{ api: FaultyApi; clock: VirtualClock; running: RunningDiscovery }> {
   const clock = new VirtualClock();
-  const api = new TroubledApi(clock);
-  api.put(namespace("val", "enabled"), node("v"), slice("v", [endpoint("10.0.0.1", { pod: "v-0" })]));
+  const api = FaultyApi.inMemory(clock);
+  api.server.put(namespace("val", "enabled"), node("v"), slice("v", [endpoint("10.0.0.1", { pod: "v-0" })]));
   const running = new RunningDiscovery(api, clock);
   t.after(() => running.stop());
   await clock.advance(1_000);

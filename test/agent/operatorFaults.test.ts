@@ -9,7 +9,7 @@ import { planProvision } from "../../webhook/provision/plan/planProvision.ts";
 import { FakeCore } from "../../testkit/core/fake/FakeCore.ts";
 import { FakeNetwork } from "../../testkit/core/fake/FakeNetwork.ts";
 import { peersObjects } from "../../testkit/api/peersObjects.ts";
-import { TroubledApi } from "../../testkit/api/TroubledApi.ts";
+import { FaultyApi } from "../../testkit/api/FaultyApi.ts";
 import { Candidate } from "../../testkit/programs/Candidate.ts";
 import { RecordedLog } from "../../testkit/programs/RecordedLog.ts";
 import { VirtualClock } from "../../testkit/time/VirtualClock.ts";
@@ -43,13 +43,13 @@ function noop(): void {
 /** Candidates that publish three validators when they lead. */
 class Agents {
   readonly clock = new VirtualClock();
-  readonly api = new TroubledApi(this.clock);
+  readonly api = FaultyApi.inMemory(this.clock);
   readonly #candidates: Candidate[];
 
   constructor(count: number) {
     const { api, clock } = this;
-    api.put(lease);
-    api.put(makeStored([], "0.0"));
+    api.server.put(lease);
+    api.server.put(makeStored([], "0.0"));
     const view = {
       current: () => ({ peers: [1, 2, 3].map((n) => makePeer(n)), omissions: [] }),
       age: () => 0,
@@ -147,7 +147,7 @@ describe("faults of the operator's own discovery, in publishing and applying", (
         throw new ApiError({ status: 503, reason: "ServiceUnavailable", message: "busy" });
     };
     await agents.clock.advance(120_000);
-    const stored = agents.api.read(peersObjects.configMap) as ReturnType<typeof makeStored>;
+    const stored = agents.api.server.find(peersObjects.configMap) as ReturnType<typeof makeStored>;
     assert.equal(stored?.data?.["peer_count"]?.trim(), "3");
   });
 

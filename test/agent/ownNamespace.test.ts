@@ -11,7 +11,7 @@ import { MemoryApi } from "../../testkit/api/memory/MemoryApi.ts";
 import { openPeersObjects } from "../../testkit/api/memory/openNamespace.ts";
 import { peersObjects } from "../../testkit/api/peersObjects.ts";
 import { RecordedLog } from "../../testkit/programs/RecordedLog.ts";
-import { TroubledApi } from "../../testkit/api/TroubledApi.ts";
+import { FaultyApi } from "../../testkit/api/FaultyApi.ts";
 import { VirtualClock } from "../../testkit/time/VirtualClock.ts";
 import { makeValidator } from "../../testkit/fixtures/makeValidator.ts";
 import { ScriptedSelection } from "./apply/ScriptedSelection.ts";
@@ -23,11 +23,11 @@ import { objects } from "../../testkit/fixtures/objects.ts";
 async function runBesideCopy(t: TestContext, namespaces: string): Promise<readonly unknown[]> {
   const clock = new VirtualClock();
   const memory = new MemoryApi({ clock });
-  const api = new TroubledApi(clock, memory);
+  const api = new FaultyApi(clock, memory);
   const network = new FakeNetwork({ quorum: 2 });
   await openPeersObjects(memory, "live");
   const { pods, services } = readSetup("restored-clone");
-  api.put(
+  api.server.put(
     objects.namespace("drill", "enabled"),
     ...services.flatMap((service) => slicesOfService(service, pods)),
   );
@@ -66,7 +66,7 @@ async function runBesideCopy(t: TestContext, namespaces: string): Promise<readon
   });
   await clock.advance(120_000);
   const dialed = core.requestsFor("/connect").map(({ target }) => /10\.0\.0\.\d/.exec(target)?.[0] ?? "");
-  const { data } = api.read(peersObjects.configMap) as { readonly data?: Record<string, string> };
+  const { data } = api.server.find(peersObjects.configMap) as { readonly data?: Record<string, string> };
   return [[...new Set(dialed)].sort(), data?.["peer_count"]];
 }
 

@@ -13,7 +13,7 @@ import { ModelProbe } from "../../testkit/core/fake/ModelProbe.ts";
 import { MemoryApi } from "../../testkit/api/memory/MemoryApi.ts";
 import { openPeersObjects } from "../../testkit/api/memory/openNamespace.ts";
 import { peersObjects } from "../../testkit/api/peersObjects.ts";
-import { TroubledApi } from "../../testkit/api/TroubledApi.ts";
+import { FaultyApi } from "../../testkit/api/FaultyApi.ts";
 import { RecordedLog } from "../../testkit/programs/RecordedLog.ts";
 import { VirtualClock } from "../../testkit/time/VirtualClock.ts";
 import { objects } from "../../testkit/fixtures/objects.ts";
@@ -39,7 +39,7 @@ async function open(t: TestContext, candidate: string, validators = ["a", "b", "
   const clock = new VirtualClock();
   const memory = new MemoryApi({ clock });
   const network = new FakeNetwork({ quorum: 2 });
-  const api = new TroubledApi(clock, memory);
+  const api = new FaultyApi(clock, memory);
   await openPeersObjects(memory, namespace);
   const start = (name: string, index: number, other = passphrase): CoreModel => {
     const address = `10.0.0.${index}:11625`;

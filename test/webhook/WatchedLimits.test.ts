@@ -3,7 +3,7 @@ import { describe, it } from "node:test";
 import { WatchedLimits } from "../../webhook/WatchedLimits.ts";
 import { ApiError } from "../../lib/kube/ApiError.ts";
 import { RecordedLog } from "../../testkit/programs/RecordedLog.ts";
-import { TroubledApi } from "../../testkit/api/TroubledApi.ts";
+import { FaultyApi } from "../../testkit/api/FaultyApi.ts";
 import { MemoryApi } from "../../testkit/api/memory/MemoryApi.ts";
 import { openNamespace } from "../../testkit/api/memory/openNamespace.ts";
 import { VirtualClock } from "../../testkit/time/VirtualClock.ts";
@@ -48,7 +48,7 @@ describe("the limits of namespaces", () => {
 
   it("are unknown, not none, while they can't be read; pods get their agents all the same", async () => {
     const clock = new VirtualClock();
-    const api = new TroubledApi(clock);
+    const api = FaultyApi.inMemory(clock);
     const end = new AbortController();
     await openNamespace(api, "a", { "peer-discovery.stellar.org/injection": "enabled" });
     api.trouble("ResourceQuota", new ApiError({ status: 429, reason: "TooManyRequests", message: "later" }));

@@ -3,6 +3,9 @@ import type { Clock } from "../../lib/runtime/Clock.ts";
 import type { SeededRandom } from "../time/SeededRandom.ts";
 import { fairWeather, type Weather } from "./Weather.ts";
 
+/** A certain fault for one kind: calls fail, calls hang, or only watches go silent. */
+export type Trouble = "hang" | "silent" | ApiError;
+
 /** Errors that the server returns without processing the request. */
 const answers = [
   [500, "InternalError"],
@@ -18,13 +21,17 @@ const answers = [
   [502, "BadGateway"],
 ] as const;
 
-/** The network path between one process and the API server. Its behavior can vary by kind of object. */
+/** The network path between one process and the API server. It decides which fault a call or an event meets. */
 export class ApiLine {
-  weather: Weather = fairWeather;
+  /** The faults that happen by chance. */
+  weather: Weather;
+  /** The faults that a test has set, by kind of object. */
+  readonly troubles = new Map<string, Trouble>();
   readonly #clock: Clock;
   readonly #random: SeededRandom;
 
-  constructor(clock: Clock, random: SeededRandom) {
+  constructor(clock: Clock, random: SeededRandom, weather: Weather) {
+    this.weather = weather;
     this.#clock = clock;
     this.#random = random;
   }
@@ -50,7 +57,14 @@ export class ApiLine {
   /** True if the call or watch in progress hangs. */
   hangs(kind: string): boolean {
     const { hangs, partition } = this.weatherFor(kind);
-    return partition === "hung" || this.#random.chance(hangs);
+    return partition === "hung" || this.troubles.get(kind) === "hang" || this.#random.chance(hangs);
+  }
+
+  /** The error with which every call for this kind fails, if there is one. */
+  refusal(kind: string): ApiError | undefined {
+    const trouble = this.troubles.get(kind);
+    if (trouble instanceof ApiError) return trouble;
+    return this.weatherFor(kind).partition === "refused" ? this.broken() : undefined;
   }
 
   /** A random error response from the server. */
@@ -64,14 +78,19 @@ export class ApiLine {
     return new ApiError({ status: 0, reason: "ConnectionFailed", message: "simulated" });
   }
 
+  timeout(): ApiError {
+    return new ApiError({ status: 0, reason: "Timeout", message: "simulated" });
+  }
+
   /** Hangs until the caller times out. */
   async hang(milliseconds: number, signal: AbortSignal): Promise<never> {
     await this.#clock.sleep(Math.max(0, milliseconds), signal);
-    throw new ApiError({ status: 0, reason: "Timeout", message: "simulated" });
+    throw this.timeout();
   }
 
   async travel(kind: string, signal: AbortSignal): Promise<void> {
-    await this.#clock.sleep(this.#random.integer(1, this.weatherFor(kind).latency), signal);
+    const { latency } = this.weatherFor(kind);
+    if (latency !== undefined) await this.#clock.sleep(this.#random.integer(1, latency), signal);
   }
 
   /**
@@ -79,7 +98,7 @@ export class ApiLine {
    * Without latency they arrive in a burst, as in a rollout.
    */
   async follow(kind: string, signal: AbortSignal): Promise<void> {
-    const { latency } = this.weatherFor(kind);
+    const { latency = 0 } = this.weatherFor(kind);
     if (latency > 0) await this.#clock.sleep(this.#random.integer(1, Math.min(1000, latency)), signal);
   }
 }

@@ -22,12 +22,12 @@ export interface Weather {
   readonly expiries: number;
   /** An event that comes twice. */
   readonly repeats: number;
-  /** Maximum message latency, in milliseconds. Calls take at least 1 ms. */
-  readonly latency: number;
+  /** Maximum message latency, in milliseconds. Calls take at least 1 ms, or no time at all if it is absent. */
+  readonly latency?: number;
 }
 
-/** Nothing goes wrong; a message takes up to 20 ms. */
-export const fairWeather: Weather = {
+/** Nothing goes wrong, and no time passes. */
+export const perfectWeather: Weather = {
   partition: "none",
   errors: 0,
   lostAnswers: 0,
@@ -37,8 +37,10 @@ export const fairWeather: Weather = {
   breaks: 0,
   expiries: 0,
   repeats: 0,
-  latency: 20,
 };
+
+/** Nothing goes wrong; a message takes up to 20 ms. */
+export const fairWeather: Weather = { ...perfectWeather, latency: 20 };
 
 const all: Weather = {
   ...fairWeather,

@@ -4,7 +4,7 @@ import type { TestContext } from "node:test";
 import type { SourceSettings } from "../../../agent/discover/ClusterObserver.ts";
 import type { NamespacesStatus } from "../../../lib/contract/status/AgentStatus.ts";
 import { ApiError } from "../../../lib/kube/ApiError.ts";
-import { TroubledApi } from "../../../testkit/api/TroubledApi.ts";
+import { FaultyApi } from "../../../testkit/api/FaultyApi.ts";
 import { VirtualClock } from "../../../testkit/time/VirtualClock.ts";
 import { objects } from "../../../testkit/fixtures/objects.ts";
 import { RunningDiscovery } from "./RunningDiscovery.ts";
@@ -22,13 +22,13 @@ function validator(name: string, namespace: string, ip: string): ReturnType<type
 
 class Scene {
   readonly clock = new VirtualClock();
-  readonly api = new TroubledApi(this.clock);
+  readonly api = FaultyApi.inMemory(this.clock);
   readonly running: RunningDiscovery;
 
   /** Creates the agent's enabled namespace `val` and the unlabeled namespace `far`, each with a validator. */
-  constructor(t: TestContext, settings: Partial<SourceSettings> = {}, prepare?: (api: TroubledApi) => void) {
-    this.api.put(namespace("val", "enabled"), namespace("far"));
-    this.api.put(...validator("a", "val", "10.0.0.1"), ...validator("b", "far", "10.0.0.2"));
+  constructor(t: TestContext, settings: Partial<SourceSettings> = {}, prepare?: (api: FaultyApi) => void) {
+    this.api.server.put(namespace("val", "enabled"), namespace("far"));
+    this.api.server.put(...validator("a", "val", "10.0.0.1"), ...validator("b", "far", "10.0.0.2"));
     prepare?.(this.api);
     this.running = new RunningDiscovery(this.api, this.clock, settings);
     t.after(() => this.running.stop());
@@ -59,9 +59,9 @@ class Scene {
 describe("Discovery of enabled namespaces", () => {
   it("counts only namespaces with the label value enabled, and explains omissions", async (t) => {
     const scene = new Scene(t, {}, (api) => {
-      api.put(namespace("off", "disabled"), namespace("odd", "Enabled"), namespace("near", "enabled"));
+      api.server.put(namespace("off", "disabled"), namespace("odd", "Enabled"), namespace("near", "enabled"));
       for (const [index, place] of ["off", "odd", "near", "gone"].entries())
-        api.put(...validator(`c${index}`, place, `10.0.1.${index + 1}`));
+        api.server.put(...validator(`c${index}`, place, `10.0.1.${index + 1}`));
     });
     await scene.clock.advance(1_000);
     assert.equal(scene.names(), "c2,a");
@@ -88,11 +88,11 @@ describe("Discovery of enabled namespaces", () => {
   it("updates the view at once when a namespace is enabled or disabled", async (t) => {
     const scene = new Scene(t);
     await scene.clock.advance(1_000);
-    scene.api.put(namespace("far", "enabled"));
+    scene.api.server.put(namespace("far", "enabled"));
     await scene.clock.advance(200);
     assert.equal(scene.names(), "b,a");
     assert.equal(scene.running.changes, 2);
-    scene.api.put(namespace("far"));
+    scene.api.server.put(namespace("far"));
     await scene.clock.advance(200);
     assert.equal(scene.names(), "a");
     assert.deepEqual(scene.omitted(), ["far/b namespace-not-enabled"]);
@@ -143,7 +143,7 @@ describe("Discovery without access to namespaces", () => {
 
   it("counts only its own after half a minute of 403s, and logs that once", async (t) => {
     const scene = new Scene(t, {}, (api) => {
-      api.put(namespace("far", "enabled"));
+      api.server.put(namespace("far", "enabled"));
       api.trouble("Namespace", forbidden);
     });
     await scene.clock.advance(25_000);
@@ -163,7 +163,7 @@ describe("Discovery without access to namespaces", () => {
 
   it("retries at most twice a minute, and counts all enabled ones once it may", async (t) => {
     const scene = new Scene(t, {}, (api) => {
-      api.put(namespace("far", "enabled"));
+      api.server.put(namespace("far", "enabled"));
       api.trouble("Namespace", forbidden);
     });
     await scene.clock.advance(5 * minute);
@@ -178,7 +178,7 @@ describe("Discovery without access to namespaces", () => {
 
   it("does not blame namespaces if everything is refused", async (t) => {
     const scene = new Scene(t, {}, (api) => {
-      api.put(namespace("far", "enabled"));
+      api.server.put(namespace("far", "enabled"));
       for (const kind of ["Namespace", "StellarNode", "EndpointSlice"]) api.trouble(kind, forbidden);
     });
     await scene.clock.advance(5 * minute);
@@ -191,7 +191,7 @@ describe("Discovery without access to namespaces", () => {
   });
 
   it("keeps the known ones through every other failure", async (t) => {
-    const scene = new Scene(t, {}, (api) => api.put(namespace("far", "enabled")));
+    const scene = new Scene(t, {}, (api) => api.server.put(namespace("far", "enabled")));
     await scene.clock.advance(1_000);
     for (const status of [0, 401, 404, 410, 429, 500, 503]) {
       scene.api.trouble("Namespace", new ApiError({ status, reason: "Failed", message: `status ${status}` }));
@@ -203,7 +203,7 @@ describe("Discovery without access to namespaces", () => {
   });
 
   it("keeps the known ones while 403s come and go, and if everything is refused", async (t) => {
-    const scene = new Scene(t, {}, (api) => api.put(namespace("far", "enabled")));
+    const scene = new Scene(t, {}, (api) => api.server.put(namespace("far", "enabled")));
     await scene.clock.advance(1_000);
     for (let round = 0; round < 20; round += 1) {
       scene.api.trouble("Namespace", round % 2 === 0 ? forbidden : down);
@@ -216,7 +216,7 @@ describe("Discovery without access to namespaces", () => {
   });
 
   it("counts only its own after it lost the right to read them", async (t) => {
-    const scene = new Scene(t, {}, (api) => api.put(namespace("far", "enabled")));
+    const scene = new Scene(t, {}, (api) => api.server.put(namespace("far", "enabled")));
     await scene.clock.advance(1_000);
     scene.api.trouble("Namespace", forbidden);
     await scene.clock.advance(25_000);

@@ -6,7 +6,7 @@ import { isNamed } from "../../../lib/contract/Peer.ts";
 import { staticPeers, staticPeersName } from "../../../lib/contract/settings/staticPeers.ts";
 import { ApiError } from "../../../lib/kube/ApiError.ts";
 import { RecordedLog } from "../../../testkit/programs/RecordedLog.ts";
-import { TroubledApi } from "../../../testkit/api/TroubledApi.ts";
+import { FaultyApi } from "../../../testkit/api/FaultyApi.ts";
 import { VirtualClock } from "../../../testkit/time/VirtualClock.ts";
 import { objects } from "../../../testkit/fixtures/objects.ts";
 import { RunningDiscovery } from "./RunningDiscovery.ts";
@@ -28,12 +28,12 @@ function chart(text: string | undefined, namespace = "stellar-system") {
 
 async function start(
   t: TestContext,
-  prepare: (api: TroubledApi) => void,
+  prepare: (api: FaultyApi) => void,
   settings: Partial<SourceSettings> = {},
 ) {
   const clock = new VirtualClock();
-  const api = new TroubledApi(clock);
-  api.put(objects.namespace("val", "enabled"));
+  const api = FaultyApi.inMemory(clock);
+  api.server.put(objects.namespace("val", "enabled"));
   prepare(api);
   const own = staticPeers().parse(variable) ?? [];
   const running = new RunningDiscovery(api, clock, { staticPeers: own, ...settings });
@@ -63,50 +63,50 @@ async function start(
 
 describe("the chart's static peers", () => {
   it("replace the variable from the first view on", async (t) => {
-    const { after, running } = await start(t, (api) => api.put(chart(first)));
+    const { after, running } = await start(t, (api) => api.server.put(chart(first)));
     assert.deepEqual(await after(1_000), [first]);
     assert.deepEqual(running.levels("discovery.changed"), []);
   });
 
   it("reach a running agent when one is added, has a name, or is the last to go", async (t) => {
-    const { after, api, running } = await start(t, (api) => api.put(chart(first)));
+    const { after, api, running } = await start(t, (api) => api.server.put(chart(first)));
     await after(10 * minute);
-    api.put(chart(`${first}\n${second}`));
+    api.server.put(chart(`${first}\n${second}`));
     assert.deepEqual(await after(1_000), [first, second]);
     const { changes } = running;
-    api.put(chart(`${first}\n${second}\ncore.example`));
+    api.server.put(chart(`${first}\n${second}\ncore.example`));
     assert.deepEqual(await after(1_000), [first, second, "core.example:11625"]);
     assert.equal(running.changes, changes + 1, "the applier is woken although the list is the same");
-    api.put(chart(""));
+    api.server.put(chart(""));
     assert.deepEqual(await after(1_000), []);
   });
 
   it("are not taken from a tenant's namespace", async (t) => {
-    const { after } = await start(t, (api) => api.put(chart(first, "val")));
+    const { after } = await start(t, (api) => api.server.put(chart(first, "val")));
     assert.deepEqual(await after(1_000), [variable]);
   });
 
   it("stay while the API fails, and a change arrives within a minute of its return", async (t) => {
-    const { after, api } = await start(t, (api) => api.put(chart(first)));
+    const { after, api } = await start(t, (api) => api.server.put(chart(first)));
     await after(1_000);
     const kinds = ["ConfigMap", "Namespace", "StellarNode", "EndpointSlice"];
     for (const trouble of [down, forbidden]) {
       for (const kind of kinds) api.trouble(kind, trouble);
       assert.deepEqual(await after(10 * minute), [first]);
     }
-    api.put(chart(second));
+    api.server.put(chart(second));
     for (const kind of kinds) api.trouble(kind, "none");
     assert.deepEqual(await after(minute), [second]);
   });
 
   for (const text of [`${second}\n127.0.0.1:11625`, "not a host", undefined])
     it(`stay, with one warning, if the content becomes ${JSON.stringify(text)}`, async (t) => {
-      const { after, api, running } = await start(t, (api) => api.put(chart(first)));
+      const { after, api, running } = await start(t, (api) => api.server.put(chart(first)));
       await after(1_000);
-      api.put(chart(text));
+      api.server.put(chart(text));
       assert.deepEqual(await after(5 * minute), [first]);
       assert.deepEqual(running.events("warn"), ["discovery.failed"]);
-      api.put(chart(second));
+      api.server.put(chart(second));
       assert.deepEqual(await after(1_000), [second]);
     });
 
@@ -117,33 +117,33 @@ describe("the chart's static peers", () => {
     assert.deepEqual(running.events("warn"), []);
     assert.deepEqual(running.discovery.status().failures, {});
     assert.equal(running.discovery.hasFailed(), false);
-    api.put(chart(first));
+    api.server.put(chart(first));
     api.trouble("ConfigMap", "none");
     assert.deepEqual(await after(minute), [first]);
   });
 
   for (const [what, rollBack] of Object.entries({
-    ConfigMap: (api: TroubledApi) => api.remove(chart("")),
-    "right to read it": (api: TroubledApi) => api.trouble("ConfigMap", forbidden),
+    ConfigMap: (api: FaultyApi) => api.server.remove(chart("")),
+    "right to read it": (api: FaultyApi) => api.trouble("ConfigMap", forbidden),
   }))
     it(`give way to the variable when a rollback removes the ${what}`, async (t) => {
-      const { after, api } = await start(t, (api) => api.put(chart(first)));
+      const { after, api } = await start(t, (api) => api.server.put(chart(first)));
       await after(minute);
       rollBack(api);
       assert.deepEqual(await after(2 * minute), [variable]);
     });
 
   it("join a variable that a person or an earlier release wrote, and remove nothing from it", async (t) => {
-    const { after, api } = await start(t, (api) => api.put(chart(first)), { staticPeersFromChart: false });
+    const { after, api } = await start(t, (api) => api.server.put(chart(first)), { staticPeersFromChart: false });
     assert.deepEqual(await after(1_000), [first, variable]);
-    api.put(chart(variable));
+    api.server.put(chart(variable));
     assert.deepEqual(await after(1_000), [variable]);
-    api.put(chart(""));
+    api.server.put(chart(""));
     assert.deepEqual(await after(1_000), [variable]);
   });
 
   it("cost one list and one watch in the first half hour", async (t) => {
-    const { after, requests, running } = await start(t, (api) => api.put(chart(first)));
+    const { after, requests, running } = await start(t, (api) => api.server.put(chart(first)));
     await after(30 * minute);
     assert.equal(requests(), 2);
     assert.ok(running.discovery.age() <= 30_000);

@@ -4,7 +4,7 @@ import type { TestContext } from "node:test";
 import * as fc from "fast-check";
 import type { SourceSettings } from "../../../agent/discover/ClusterObserver.ts";
 import { ApiError } from "../../../lib/kube/ApiError.ts";
-import { TroubledApi } from "../../../testkit/api/TroubledApi.ts";
+import { FaultyApi } from "../../../testkit/api/FaultyApi.ts";
 import { VirtualClock } from "../../../testkit/time/VirtualClock.ts";
 import { makeDocument } from "../../../testkit/fixtures/makeDocument.ts";
 import { objects } from "../../../testkit/fixtures/objects.ts";
@@ -28,18 +28,18 @@ function validator(name: string, ip: string, namespace = "val"): ReturnType<type
 
 interface Scene {
   readonly clock: VirtualClock;
-  readonly api: TroubledApi;
+  readonly api: FaultyApi;
   readonly running: RunningDiscovery;
 }
 
 function start(
   t: TestContext,
   settings: Partial<SourceSettings> = {},
-  prepare?: (api: TroubledApi) => void,
+  prepare?: (api: FaultyApi) => void,
 ): Scene {
   const clock = new VirtualClock();
-  const api = new TroubledApi(clock);
-  api.put(namespace("val", "enabled"), ...validator("a", "10.0.0.1"), ...validator("b", "10.0.0.2"));
+  const api = FaultyApi.inMemory(clock);
+  api.server.put(namespace("val", "enabled"), ...validator("a", "10.0.0.1"), ...validator("b", "10.0.0.2"));
   prepare?.(api);
   const running = new RunningDiscovery(api, clock, settings);
   t.after(() => running.stop());
@@ -77,7 +77,7 @@ describe("Discovery", () => {
     await clock.advance(1_000);
     const made = (): string => makeDocument(running.discovery.current()?.peers ?? []).hash;
     assert.equal(running.discovery.hash(), made());
-    api.put(...validator("c", "10.0.0.3"));
+    api.server.put(...validator("c", "10.0.0.3"));
     await clock.advance(1_000);
     assert.equal(running.discovery.hash(), made());
   });
@@ -89,7 +89,7 @@ describe("Discovery", () => {
     await clock.advance(600_000);
     assert.equal(running.views, views);
     assert.ok(running.discovery.age() <= 31_000);
-    api.put(...validator("c", "10.0.0.3"));
+    api.server.put(...validator("c", "10.0.0.3"));
     await clock.advance(1_000);
     assert.ok(running.views > views);
     assert.equal(running.peers()?.length, 3);
@@ -100,7 +100,7 @@ describe("Discovery", () => {
     await clock.advance(1_000);
     api.trouble("StellarNode", failure(410));
     await clock.advance(60_000);
-    api.put(...validator("c", "10.0.0.3"));
+    api.server.put(...validator("c", "10.0.0.3"));
     await clock.advance(60_000);
     assert.ok(running.discovery.age() > 60_000);
     api.trouble("StellarNode", "none");
@@ -113,10 +113,10 @@ describe("Discovery", () => {
   it("knows how long its peers have been unchanged", async (t) => {
     const { clock, api, running } = start(t);
     await clock.advance(60_000);
-    api.put(slice("b", [endpoint("10.0.0.2", { pod: "b-0" })], { labels: selected, name: "b-more" }));
+    api.server.put(slice("b", [endpoint("10.0.0.2", { pod: "b-0" })], { labels: selected, name: "b-more" }));
     await clock.advance(30_000);
     assert.ok(running.discovery.unchangedFor() > 89_000);
-    api.put(...validator("c", "10.0.0.3"));
+    api.server.put(...validator("c", "10.0.0.3"));
     await clock.advance(1_000);
     assert.ok(running.discovery.unchangedFor() < 1_000);
   });
@@ -125,15 +125,15 @@ describe("Discovery", () => {
     const { clock, api, running } = start(t, { discoverySource: "stellarnodes" });
     await clock.advance(1_000);
     assert.equal(running.changes, 1);
-    api.put(...validator("c", "10.0.0.3"));
+    api.server.put(...validator("c", "10.0.0.3"));
     await clock.advance(200);
     assert.deepEqual(running.peers(), ["a@10.0.0.1:11625", "b@10.0.0.2:11625", "c@10.0.0.3:11625"]);
     assert.equal(running.changes, 2);
-    api.put(slice("a", [endpoint("10.0.0.9")], { labels: selected }));
+    api.server.put(slice("a", [endpoint("10.0.0.9")], { labels: selected }));
     await clock.advance(200);
-    api.put(node("b", { suspended: true }));
+    api.server.put(node("b", { suspended: true }));
     await clock.advance(200);
-    api.remove(node("c"));
+    api.server.remove(node("c"));
     await clock.advance(200);
     assert.deepEqual(running.peers(), ["a@10.0.0.9:11625"]);
     assert.deepEqual(running.events("info"), [
@@ -146,7 +146,7 @@ describe("Discovery", () => {
   it("reports nothing if a change does not affect the list", async (t) => {
     const { clock, api, running } = start(t);
     await clock.advance(1_000);
-    api.put(node("a", { status: { phase: "Running" } }));
+    api.server.put(node("a", { status: { phase: "Running" } }));
     await clock.advance(1_000);
     assert.equal(running.changes, 1);
     assert.equal(running.events().includes("discovery.changed"), false);
@@ -194,7 +194,7 @@ describe("Discovery", () => {
   it("reports the first hundred omissions and their total number in its status", async (t) => {
     const { clock, running } = start(t, {}, (api) => {
       for (let index = 0; index < 150; index += 1)
-        api.put(node(`h${String(index).padStart(3, "0")}`, { nodeType: "Horizon" }));
+        api.server.put(node(`h${String(index).padStart(3, "0")}`, { nodeType: "Horizon" }));
     });
     await clock.advance(1_000);
     const { omissions, omissionCount } = running.discovery.status();
@@ -202,9 +202,9 @@ describe("Discovery", () => {
   });
 
   it("reports omissions in its status, and logs each once at debug", async (t) => {
-    const { clock, api, running } = start(t, {}, (api) => api.put(node("h", { nodeType: "Horizon" })));
+    const { clock, api, running } = start(t, {}, (api) => api.server.put(node("h", { nodeType: "Horizon" })));
     await clock.advance(1_000);
-    api.put(node("h", { nodeType: "Horizon", status: {} }));
+    api.server.put(node("h", { nodeType: "Horizon", status: {} }));
     await clock.advance(60_000);
     assert.deepEqual(
       running.discovery.status().omissions.map(({ name, reason }) => [name, reason]),
@@ -263,11 +263,11 @@ describe("Discovery with source auto", () => {
 
   it("lets no tenant's StellarNode decide which validators of others count", async (t) => {
     const { clock, api, running } = start(t, {}, (api) => {
-      for (const name of ["a", "b"]) api.remove(node(name));
+      for (const name of ["a", "b"]) api.server.remove(node(name));
     });
     await clock.advance(5_000);
     const before = running.peers();
-    api.put(node("x", { namespace: "not-enabled" }));
+    api.server.put(node("x", { namespace: "not-enabled" }));
     await clock.advance(10_000);
     assert.deepEqual(running.peers(), before);
     assert.equal(running.discovery.status().source, "stellarnodes");
@@ -359,9 +359,9 @@ describe("Discovery with any API failure", () => {
         fc.array(trouble, { maxLength: 12 }),
         async (discoverySource, troubles) => {
           const clock = new VirtualClock();
-          const api = new TroubledApi(clock);
-          api.put(namespace("val", "enabled"), namespace("far", "enabled"));
-          api.put(...validator("a", "10.0.0.1"), ...validator("b", "10.0.0.2", "far"));
+          const api = FaultyApi.inMemory(clock);
+          api.server.put(namespace("val", "enabled"), namespace("far", "enabled"));
+          api.server.put(...validator("a", "10.0.0.1"), ...validator("b", "10.0.0.2", "far"));
           const running = new RunningDiscovery(api, clock, { discoverySource });
           await clock.advance(1_000);
           for (const { kind, trouble, seconds } of troubles) {

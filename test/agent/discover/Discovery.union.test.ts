@@ -5,7 +5,7 @@ import { ApiError } from "../../../lib/kube/ApiError.ts";
 import type { ClusterPod, Service } from "../../../lib/kube/KubeObject.ts";
 import { planServices } from "../../../webhook/provision/plan/planServices.ts";
 import { slicesOfService } from "../../../testkit/cluster/slicesOfService.ts";
-import { TroubledApi } from "../../../testkit/api/TroubledApi.ts";
+import { FaultyApi } from "../../../testkit/api/FaultyApi.ts";
 import { VirtualClock } from "../../../testkit/time/VirtualClock.ts";
 import { emptyCluster, provisionSettings } from "../../../testkit/fixtures/emptyCluster.ts";
 import { objects } from "../../../testkit/fixtures/objects.ts";
@@ -23,7 +23,7 @@ type Labels = Readonly<Record<string, string>>;
 /** Pods and Services, the provisioner's plan for them, their slices, and an agent that reads those. */
 class Scene {
   readonly clock = new VirtualClock();
-  readonly api = new TroubledApi(this.clock);
+  readonly api = FaultyApi.inMemory(this.clock);
   readonly running: RunningDiscovery;
   pods: ClusterPod[] = [];
   provisions = true;
@@ -56,11 +56,11 @@ class Scene {
   /** The agent's peers once everything has settled, as `name@ip:port#network`. */
   async listed(): Promise<readonly string[] | undefined> {
     const namespaces = [...new Set(["val", ...this.pods.map(({ metadata }) => metadata.namespace ?? "")])];
-    this.api.put(...namespaces.map((name) => namespace(name, "enabled")));
+    this.api.server.put(...namespaces.map((name) => namespace(name, "enabled")));
     const observed = { ...emptyCluster, namespaces, bare: this.pods, services: [...this.#services.values()] };
     if (this.provisions)
       for (const { object } of planServices(observed, provisionSettings)) this.#put(object);
-    for (const service of this.#services.values()) this.api.put(...slicesOfService(service, this.pods));
+    for (const service of this.#services.values()) this.api.server.put(...slicesOfService(service, this.pods));
     await this.clock.advance(1_000);
     return this.running.discovery
       .current()
@@ -154,9 +154,9 @@ describe("Discovery with source auto", () => {
     const scene = new Scene(t);
     for (const name of ["a-0", "a-green-0", "a-read-0", "a-snap-push-x7k2p", "b-0"]) scene.pod(name);
     scene.service("all", validator);
-    scene.api.put(node("a"));
+    scene.api.server.put(node("a"));
     assert.deepEqual(await scene.listed(), ["a@10.0.0.1:11625#testnet", "b-0@10.0.0.5:11625#"]);
-    scene.api.put(node("a", { suspended: true }));
+    scene.api.server.put(node("a", { suspended: true }));
     assert.deepEqual([await scene.listed(), scene.omitted()], [["b-0@10.0.0.5:11625#"], ["a suspended"]]);
   });
 
@@ -167,9 +167,9 @@ describe("Discovery with source auto", () => {
     assert.deepEqual(await scene.listed(), ["a-0@10.0.0.1:11925#testnet"]);
     scene.service("own", { ...validator, [advertise]: "203.0.113.1" });
     assert.deepEqual(await scene.listed(), ["a-0@203.0.113.1:11625#futurenet"]);
-    scene.api.put(node("a", { network: "" }));
+    scene.api.server.put(node("a", { network: "" }));
     assert.deepEqual(await scene.listed(), ["a@203.0.113.1:11625#futurenet"]);
-    scene.api.remove(node("a"));
+    scene.api.server.remove(node("a"));
     scene.service("own", { ...validator, [advertise]: "nonsense" });
     assert.deepEqual([await scene.listed(), scene.omitted()], [[], ["own bad-advertise-address"]]);
   });
@@ -177,7 +177,7 @@ describe("Discovery with source auto", () => {
   it("adds the Services of a custom selector to the labeled pods", async (t) => {
     const scene = new Scene(t, { discoverySelector: "app=core" });
     scene.pod("a-0");
-    scene.api.put(
+    scene.api.server.put(
       slice("x", [endpoint("10.1.0.1")], { labels: { app: "core" } }),
       slice("y", [endpoint("10.1.0.2")], { labels: validator }),
     );
@@ -198,7 +198,7 @@ describe("Discovery with source auto", () => {
       scene.provisions = false;
       scene.pod("a-0");
       scene.service(name, labels);
-      scene.api.put(node("a"));
+      scene.api.server.put(node("a"));
       assert.deepEqual(await scene.listed(), ["a@10.0.0.1:11625#testnet"], name);
     }
   });
@@ -207,14 +207,14 @@ describe("Discovery with source auto", () => {
     const scene = new Scene(t);
     scene.pod("a-0");
     scene.service("a", {}, { name: "peer", port: 11_925 });
-    scene.api.put(node("a"));
+    scene.api.server.put(node("a"));
     assert.deepEqual(await scene.listed(), ["a@10.0.0.1:11925#testnet"]);
   });
 
   it("receives no event about other Services or their slices", async (t) => {
     const scene = new Scene(t);
     scene.pod("a-0");
-    scene.api.put(
+    scene.api.server.put(
       node("a"),
       node("b", { namespace: "far", advertise: "external" }),
       namespace("far", "enabled"),
@@ -223,13 +223,13 @@ describe("Discovery with source auto", () => {
     let events = 0;
     scene.api.after = () => void (events += 1);
     for (const place of ["val", "shop"])
-      scene.api.put(
+      scene.api.server.put(
         slice("web", [endpoint("10.9.0.1")], { namespace: place }),
         balancer("web", { namespace: place }),
       );
     await scene.clock.advance(1_000);
     assert.equal(events, 0);
-    scene.api.put(balancer("b", { namespace: "far" }));
+    scene.api.server.put(balancer("b", { namespace: "far" }));
     await scene.clock.advance(1_000);
     assert.ok(events > 0, "events are counted");
   });
@@ -245,7 +245,7 @@ describe("Discovery with an explicit source", () => {
       const scene = new Scene(t, { discoverySource });
       scene.pod("a-0");
       scene.pod("b-0");
-      scene.api.put(node("a"), slice("x", [endpoint("10.1.0.1")], { labels: validator }));
+      scene.api.server.put(node("a"), slice("x", [endpoint("10.1.0.1")], { labels: validator }));
       assert.deepEqual(await scene.listed(), expected[discoverySource]);
     }
   });
@@ -255,7 +255,7 @@ describe("Discovery reports a change that the list does not show", () => {
   it("if a pod moves behind an advertised address", async (t) => {
     const scene = new Scene(t);
     scene.pod("a-0");
-    scene.api.put(node("a", { advertise: "203.0.113.1" }));
+    scene.api.server.put(node("a", { advertise: "203.0.113.1" }));
     const listed = await scene.listed();
     const before = scene.running.changes;
     scene.pods.pop();
@@ -265,10 +265,10 @@ describe("Discovery reports a change that the list does not show", () => {
 
   it("if a validator has only a hostname", async (t) => {
     const scene = new Scene(t);
-    scene.api.put(node("a", { advertise: "external" }));
+    scene.api.server.put(node("a", { advertise: "external" }));
     await scene.listed();
     const before = scene.running.changes;
-    scene.api.put(balancer("a", { ingress: [{ hostname: "a.example.org" }] }));
+    scene.api.server.put(balancer("a", { ingress: [{ hostname: "a.example.org" }] }));
     assert.deepEqual([await scene.listed(), scene.running.changes], [[], before + 1]);
   });
 });

@@ -8,7 +8,7 @@ import { Publisher } from "../../../agent/publish/Publisher.ts";
 import { StepDownError } from "../../../lib/kube/election/StepDownError.ts";
 import type { ConfigMap } from "../../../lib/kube/KubeObject.ts";
 import { peersObjects } from "../../../testkit/api/peersObjects.ts";
-import { TroubledApi } from "../../../testkit/api/TroubledApi.ts";
+import { FaultyApi } from "../../../testkit/api/FaultyApi.ts";
 import { RecordedLog } from "../../../testkit/programs/RecordedLog.ts";
 import { VirtualClock } from "../../../testkit/time/VirtualClock.ts";
 import { unasked } from "../../../testkit/fixtures/unasked.ts";
@@ -20,7 +20,7 @@ const three = [makePeer(1), makePeer(2), makePeer(3)];
 /** A publisher during its term, with a dedicated API. */
 class Scene {
   readonly clock = new VirtualClock();
-  readonly api = new TroubledApi(this.clock);
+  readonly api = FaultyApi.inMemory(this.clock);
   readonly log = new RecordedLog();
   readonly counted: string[] = [];
   readonly events: PodEvent[] = [];
@@ -89,7 +89,7 @@ class Scene {
   }
 
   stored(): ConfigMap | undefined {
-    return this.api.read(peersObjects.configMap);
+    return this.api.server.find(peersObjects.configMap);
   }
 
   revision(): string | undefined {
@@ -110,7 +110,7 @@ let scene = new Scene();
 
 function open(stored?: ConfigMap): Scene {
   scene = new Scene();
-  if (stored) scene.api.putAs("stellar-peer-provisioner", stored);
+  if (stored) scene.api.server.putAs("stellar-peer-provisioner", stored);
   return scene;
 }
 
@@ -215,7 +215,7 @@ describe("Publisher", () => {
     const lines = scene.log.about("peers.withheld");
     assert.equal(lines.length, 1);
     assert.match(lines[0]?.message ?? "", /ConfigMap stellar-system\/stellar-peers does not exist/);
-    scene.api.put(makeStored([], "0.0"));
+    scene.api.server.put(makeStored([], "0.0"));
     await scene.clock.advance(200);
     assert.equal(scene.revision(), "7.1");
   });
@@ -223,10 +223,10 @@ describe("Publisher", () => {
   it("writes to a ConfigMap that was deleted and recreated", async () => {
     open(makeStored([], "0.0")).lead();
     await scene.clock.advance(5000);
-    scene.api.remove(peersObjects.configMap);
+    scene.api.server.remove(peersObjects.configMap);
     await scene.clock.advance(2000);
     assert.equal(scene.publisher.status().withheld?.reason, "no-configmap");
-    scene.api.put(makeStored([], "0.0"));
+    scene.api.server.put(makeStored([], "0.0"));
     await scene.clock.advance(2000);
     assert.equal(scene.revision(), "7.1");
   });
@@ -265,7 +265,7 @@ describe("Publisher", () => {
     open(makeStored([], "0.0"));
     let raced = 1;
     scene.api.before = (call) => {
-      if (call.verb === "patch" && (raced -= 1) === 0) scene.api.put(makeStored([makePeer(9)], "6.3"));
+      if (call.verb === "patch" && (raced -= 1) === 0) scene.api.server.put(makeStored([makePeer(9)], "6.3"));
     };
     scene.lead();
     await scene.clock.advance(200);
@@ -338,7 +338,7 @@ describe("Publisher", () => {
       const stored = scene.stored();
       assert.ok(stored);
       const data = { ...stored.data, "peers.json": "[]" };
-      scene.api.putAs("stellar-operator", { ...stored, data } as ConfigMap);
+      scene.api.server.putAs("stellar-operator", { ...stored, data } as ConfigMap);
     };
     for (let second = 0; second < 90; second += 1) {
       other();

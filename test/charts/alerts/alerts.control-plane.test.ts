@@ -35,7 +35,7 @@ import { useControlPlane } from "../../../testkit/api/control-plane/useControlPl
 import type { CoreModel } from "../../../testkit/core/fake/CoreModel.ts";
 import { ModelCoreApi } from "../../../testkit/core/fake/ModelCoreApi.ts";
 import { ModelCores } from "../../../testkit/core/fake/ModelCores.ts";
-import { TroubledApi } from "../../../testkit/api/TroubledApi.ts";
+import { FaultyApi } from "../../../testkit/api/FaultyApi.ts";
 import { RecordedLog } from "../../../testkit/programs/RecordedLog.ts";
 import { FollowingClusters } from "../../../testkit/programs/FollowingClusters.ts";
 import { makePod } from "../../../testkit/fixtures/makePod.ts";
@@ -154,7 +154,7 @@ describe("each alert of the chart, by the fault that it is for", { skip }, () =>
     const metrics = agent(false);
     const { clock } = scene;
     const elector = new LeaderElector({
-      api: new TroubledApi(clock),
+      api: FaultyApi.inMemory(clock),
       clock,
       random,
       log,
@@ -170,7 +170,7 @@ describe("each alert of the chart, by the fault that it is for", { skip }, () =>
 
   it("StellarPeerDiscoveryFailing: the rights to StellarNodes are taken away", async () => {
     const { clock } = scene;
-    const api = new TroubledApi(clock);
+    const api = FaultyApi.inMemory(clock);
     const discovery = new Discovery({
       api,
       clock,
@@ -199,8 +199,8 @@ describe("each alert of the chart, by the fault that it is for", { skip }, () =>
 
   it("StellarPeerPublishingWithheld: the list is of a much later epoch than the Lease", async () => {
     const { clock } = scene;
-    const api = new TroubledApi(clock);
-    api.put(makeStored([makePeer(1)], "29.1"));
+    const api = FaultyApi.inMemory(clock);
+    api.server.put(makeStored([makePeer(1)], "29.1"));
     const publisher = new Publisher({
       ...unasked,
       api,
@@ -234,9 +234,9 @@ describe("each alert of the chart, by the fault that it is for", { skip }, () =>
 
   it("StellarPeerPublicationRefused: the ConfigMap is immutable", async () => {
     const { clock } = scene;
-    const api = new TroubledApi(clock);
+    const api = FaultyApi.inMemory(clock);
     const configMap = { namespace: "stellar-system", name: "stellar-peers" };
-    api.put(makeStored([makePeer(1)], "1.1"));
+    api.server.put(makeStored([makePeer(1)], "1.1"));
     const metrics = agent();
     const shared = { api, clock, random, log };
     const publisher = new Publisher({
@@ -326,7 +326,7 @@ describe("each alert of the chart, by the fault that it is for", { skip }, () =>
 
   it("StellarPeerPodsWithoutAgent: a validator slipped through", async () => {
     const surveyor = new Surveyor({
-      api: new TroubledApi(scene.clock),
+      api: FaultyApi.inMemory(scene.clock),
       clock: scene.clock,
       log,
       metrics: provision,

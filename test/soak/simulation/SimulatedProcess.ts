@@ -1,7 +1,8 @@
 import type { KubeApi } from "../../../lib/kube/KubeApi.ts";
 import type { LogFields } from "../../../lib/runtime/Log.ts";
-import { ApiLine } from "../../../testkit/api/ApiLine.ts";
-import { FaultyApi, type FaultyApiOptions } from "../../../testkit/api/FaultyApi.ts";
+import type { ApiLine } from "../../../testkit/api/ApiLine.ts";
+import { FaultyApi } from "../../../testkit/api/FaultyApi.ts";
+import type { Reads } from "../../../testkit/api/InterceptedApi.ts";
 import { ProcessClock } from "../../../testkit/time/ProcessClock.ts";
 import type { SeededRandom } from "../../../testkit/time/SeededRandom.ts";
 import type { VirtualClock } from "../../../testkit/time/VirtualClock.ts";
@@ -15,7 +16,8 @@ export interface SimulatedProcessOptions {
   readonly trace: Trace;
   /** The API server, as this caller sees it. */
   readonly api: KubeApi;
-  readonly past: FaultyApiOptions["past"];
+  /** The server's state `milliseconds` ago. */
+  readonly past: (milliseconds: number) => Reads;
   readonly speed: number;
   readonly wallOffset: number;
   readonly weather?: Weather;
@@ -30,7 +32,7 @@ export class SimulatedProcess {
   readonly name: string;
   readonly clock: ProcessClock;
   readonly line: ApiLine;
-  readonly api: FaultyApi;
+  readonly api: FaultyApi<KubeApi>;
   readonly log: TraceLog;
   /** True time of its first view of the validators. */
   syncedAt = Infinity;
@@ -52,10 +54,9 @@ export class SimulatedProcess {
     this.startedAt = time.monotonic();
     this.clock = new ProcessClock(time, { speed, wallOffset });
     this.log = new TraceLog(trace, name, onLine);
-    this.line = new ApiLine(this.clock, random);
-    this.line.weather = weather;
     const later = (milliseconds: number, action: () => void): void => void time.after(milliseconds, action);
-    this.api = new FaultyApi({ api, line: this.line, past, later });
+    this.api = new FaultyApi(this.clock, api, { weather, random, past, later, recordsCalls: false });
+    this.line = this.api.line;
   }
 
   get alive(): boolean {

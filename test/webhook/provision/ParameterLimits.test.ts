@@ -4,7 +4,7 @@ import { ApiError } from "../../../lib/kube/ApiError.ts";
 import { Notifier } from "../../../lib/runtime/Notifier.ts";
 import { parseInjectionSettings } from "../../../lib/inject/injectionSettings.ts";
 import { ParameterLimits } from "../../../webhook/provision/ParameterLimits.ts";
-import { TroubledApi } from "../../../testkit/api/TroubledApi.ts";
+import { FaultyApi } from "../../../testkit/api/FaultyApi.ts";
 import { RecordedLog } from "../../../testkit/programs/RecordedLog.ts";
 import { VirtualClock } from "../../../testkit/time/VirtualClock.ts";
 import { readLimitRange } from "../../../lib/inject/resources/LimitRange.ts";
@@ -16,11 +16,11 @@ const range = readLimitRange({ spec: { limits: [{ type: "Pod", max: { cpu: "1" }
 /** Syncs one namespace's limits for ten minutes, while pods change every second. */
 async function keep(refusal: ApiError) {
   const clock = new VirtualClock();
-  const api = new TroubledApi(clock);
+  const api = FaultyApi.inMemory(clock);
   const log = new RecordedLog();
   const changed = new Notifier();
   const metadata = { namespace: "stellar-system", name: "injection" };
-  api.put({ apiVersion: "v1", kind: "ConfigMap", metadata });
+  api.server.put({ apiVersion: "v1", kind: "ConfigMap", metadata });
   const attempts: number[] = [];
   let refuses = true;
   api.before = ({ verb }) => {

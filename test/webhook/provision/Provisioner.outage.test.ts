@@ -3,7 +3,7 @@ import { describe, it } from "node:test";
 import { labels } from "../../../lib/contract/names.ts";
 import { ApiError } from "../../../lib/kube/ApiError.ts";
 import type { KubeObject, RoleBinding } from "../../../lib/kube/KubeObject.ts";
-import { TroubledApi } from "../../../testkit/api/TroubledApi.ts";
+import { FaultyApi } from "../../../testkit/api/FaultyApi.ts";
 import { VirtualClock } from "../../../testkit/time/VirtualClock.ts";
 import { makePod } from "../../../testkit/fixtures/makePod.ts";
 import { RunningProvisioner } from "../../../testkit/programs/RunningProvisioner.ts";
@@ -27,9 +27,9 @@ function namespace(name: string, injection = "enabled"): KubeObject {
 /** A provisioner that has provisioned the namespace `east` for one validator. */
 async function open() {
   const clock = new VirtualClock();
-  const api = new TroubledApi(clock);
+  const api = FaultyApi.inMemory(clock);
   const { status: _status, ...pod } = makePod("v-0", { namespace: "east", agent: "1.0.0", account: "v" });
-  api.put(namespace("stellar-system"), namespace("east"), pod);
+  api.server.put(namespace("stellar-system"), namespace("east"), pod);
   const provisioner = new RunningProvisioner({
     api,
     clock,
@@ -39,8 +39,8 @@ async function open() {
   });
   await clock.advance(10_000);
   const provided = () => {
-    const binding = api.read(clusterRoleBinding) as RoleBinding | undefined;
-    const copy = api.read({ apiVersion: "v1", kind: "ConfigMap", namespace: "east", name: "stellar-peers" });
+    const binding = api.server.find(clusterRoleBinding) as RoleBinding | undefined;
+    const copy = api.server.find({ apiVersion: "v1", kind: "ConfigMap", namespace: "east", name: "stellar-peers" });
     return { accounts: binding?.subjects?.map(({ name }) => name) ?? [], copy: copy !== undefined };
   };
   assert.deepEqual(provided(), { accounts: ["v"], copy: true });
@@ -50,13 +50,13 @@ async function open() {
 describe("a provisioner", () => {
   it("takes no rights away while it can't see pods, but those of a deleted one afterwards", async () => {
     const { api, clock, pod, provided, provisioner } = await open();
-    api.remove(pod);
+    api.server.remove(pod);
     await clock.advance(1_000);
     api.trouble("Pod", overloaded);
-    api.put(pod);
+    api.server.put(pod);
     await clock.advance(10 * minute);
     assert.deepEqual(provided().accounts, ["v"]);
-    api.remove(pod);
+    api.server.remove(pod);
     api.trouble("Pod", "none");
     await clock.advance(3 * minute);
     assert.deepEqual(provided().accounts, []);
@@ -68,14 +68,14 @@ describe("a provisioner", () => {
     api.before = ({ verb }) => {
       if (verb === "delete") throw overloaded;
     };
-    api.put(namespace("east", "disabled"));
+    api.server.put(namespace("east", "disabled"));
     await clock.advance(1_000);
     api.trouble("Namespace", overloaded);
-    api.put(namespace("east"));
+    api.server.put(namespace("east"));
     api.before = () => undefined;
     await clock.advance(10 * minute);
     assert.deepEqual(provided(), { accounts: ["v"], copy: true });
-    api.put(namespace("east", "disabled"));
+    api.server.put(namespace("east", "disabled"));
     api.trouble("Namespace", "none");
     await clock.advance(2 * minute);
     assert.deepEqual(provided(), { accounts: [], copy: false });

@@ -6,7 +6,7 @@ import { ownLabels } from "../../../webhook/provision/plan/ownership.ts";
 import { makePeer } from "../../../testkit/fixtures/makePeer.ts";
 import { makeStored } from "../../../testkit/fixtures/makeStored.ts";
 import { MemoryApi } from "../../../testkit/api/memory/MemoryApi.ts";
-import { TroubledApi } from "../../../testkit/api/TroubledApi.ts";
+import { FaultyApi } from "../../../testkit/api/FaultyApi.ts";
 import { VirtualClock } from "../../../testkit/time/VirtualClock.ts";
 import { makePod } from "../../../testkit/fixtures/makePod.ts";
 import { RunningProvisioner } from "../../../testkit/programs/RunningProvisioner.ts";
@@ -28,7 +28,7 @@ function fullList(character: string, revision: string): ConfigMap {
 async function open(list: ConfigMap, count: number, isTaken = false) {
   const clock = new VirtualClock();
   const api = new MemoryApi({ clock });
-  const counted = new TroubledApi(clock, api);
+  const counted = new FaultyApi(clock, api);
   const copied: string[] = [];
   counted.before = ({ object }) => {
     const { namespace = "" } = object?.metadata ?? {};

@@ -6,7 +6,7 @@ import type { Clock } from "../../../lib/runtime/Clock.ts";
 import { authoritySecret, readAuthority } from "../../../webhook/tls/authoritySecret.ts";
 import { readCaBundles } from "../../../webhook/tls/CaBundles.ts";
 import { type CertificateAuthority, issueAuthority } from "../../../webhook/tls/CertificateAuthority.ts";
-import { TroubledApi } from "../../../testkit/api/TroubledApi.ts";
+import { FaultyApi } from "../../../testkit/api/FaultyApi.ts";
 import { eventually, longPatience, patience } from "../../../testkit/time/eventually.ts";
 import { VirtualClock } from "../../../testkit/time/VirtualClock.ts";
 import { Replica } from "./Replica.ts";
@@ -29,7 +29,7 @@ const configuration = {
 
 describe("a serving certificate", () => {
   let clock: VirtualClock;
-  let api: TroubledApi;
+  let api: FaultyApi;
   let replicas: Replica[];
 
   /** Key generation takes real time, so keep the loops running in the meantime. */
@@ -40,7 +40,7 @@ describe("a serving certificate", () => {
     });
   /** The CA's Secret, as another replica wrote it. */
   const store = (authority: CertificateAuthority): void =>
-    api.put(authoritySecret({ namespace: "system", name: "webhook-ca" }, authority));
+    api.server.put(authoritySecret({ namespace: "system", name: "webhook-ca" }, authority));
   /** Starts a replica whose clock is this many days ahead. */
   const start = async (ahead = 0): Promise<Replica> => {
     const own: Clock = {
@@ -56,8 +56,8 @@ describe("a serving certificate", () => {
 
   beforeEach(() => {
     clock = new VirtualClock();
-    api = new TroubledApi(clock);
-    api.put({ apiVersion: "v1", kind: "Namespace", metadata: { name: "system" } }, configuration);
+    api = FaultyApi.inMemory(clock);
+    api.server.put({ apiVersion: "v1", kind: "Namespace", metadata: { name: "system" } }, configuration);
     replicas = [];
   });
   afterEach(() => Promise.all(replicas.map((replica) => replica.stop())));
@@ -84,7 +84,7 @@ describe("a serving certificate", () => {
     const replica = await start();
     clock.wallOffset += 250 * day;
     await until("the next CA is trusted", () => {
-      const [bundle = ""] = readCaBundles(api.read({ ...configuration, name: "webhook" }));
+      const [bundle = ""] = readCaBundles(api.server.find({ ...configuration, name: "webhook" }));
       return bundle.split("BEGIN").length === 3;
     });
     api.before = ({ verb }) => {
@@ -101,9 +101,9 @@ describe("a serving certificate", () => {
   it("is trusted again within five seconds after the caBundle is lost", async () => {
     store({ signing: await issueAuthority(clock.now()), next: undefined, previous: [] });
     await start();
-    const bundles = (): readonly string[] => readCaBundles(api.read({ ...configuration, name: "webhook" }));
+    const bundles = (): readonly string[] => readCaBundles(api.server.find({ ...configuration, name: "webhook" }));
     const [before] = bundles();
-    api.put(configuration);
+    api.server.put(configuration);
     assert.notEqual(bundles()[0], before);
     await clock.advance(5_000);
     await eventually("it is back while time stands still", patience, () => bundles()[0] === before);
@@ -117,10 +117,10 @@ describe("a serving certificate", () => {
       if (kind === "Secret" && verb === "update") throw new ApiError(refusal);
     };
     clock.wallOffset += 310 * day;
-    api.put(configuration);
+    api.server.put(configuration);
     const reference = { ...configuration, name: "webhook" };
     await until("it is trusted again", () => {
-      const [bundle = ""] = readCaBundles(api.read(reference));
+      const [bundle = ""] = readCaBundles(api.server.find(reference));
       return bundle !== "";
     });
   });
@@ -133,7 +133,7 @@ describe("a serving certificate", () => {
     it(what, async () => {
       const authority = { signing: await issueAuthority(clock.now()), next: undefined, previous: [] };
       const secret = authoritySecret({ namespace: "system", name: "webhook-ca" }, authority);
-      api.put({ ...secret, ...fields });
+      api.server.put({ ...secret, ...fields });
       await start();
       const refusal = { status: 422, reason: "Invalid", message: "refused" };
       api.before = ({ kind, verb }) => {
@@ -162,7 +162,7 @@ describe("a serving certificate", () => {
     store({ signing: await issueAuthority(clock.now()), next: undefined, previous: [] });
     await start();
     const count = (): number => {
-      const secret = api.read({ apiVersion: "v1", kind: "Secret", namespace: "system", name: "webhook-ca" });
+      const secret = api.server.find({ apiVersion: "v1", kind: "Secret", namespace: "system", name: "webhook-ca" });
       const reading = readAuthority(secret as Secret, clock.now());
       return reading.ok ? reading.authority.previous.length : -1;
     };

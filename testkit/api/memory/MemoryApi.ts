@@ -17,6 +17,7 @@ import type {
 } from "../../../lib/kube/KubeApi.ts";
 import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
 import type { Clock } from "../../../lib/runtime/Clock.ts";
+import { neverAborted } from "../neverAborted.ts";
 import type { JsonObject } from "./JsonObject.ts";
 import { ObjectService } from "./ObjectService.ts";
 import { Identities, type ValidatingAdmission } from "./ObjectWriter.ts";
@@ -132,6 +133,30 @@ export class MemoryApi implements KubeApi {
     return this.#objects.setStatus(reference, status, options) as KubeObject as T;
   }
 
+  /** Creates the objects or replaces them at once, with their status and the namespaces that they lack. */
+  put(...objects: readonly KubeObject[]): void {
+    for (const object of objects) this.putAs("somebody", object);
+  }
+
+  putAs(fieldManager: string, object: KubeObject): void {
+    const reference = referenceTo(object);
+    const { namespace } = reference;
+    const home = { apiVersion: "v1", kind: "Namespace", name: namespace ?? "" };
+    if (namespace !== undefined && !this.find(home)) this.put({ ...home, metadata: { name: home.name } });
+    const resourceVersion = this.find(reference)?.metadata.resourceVersion;
+    const { resourceVersion: _old, ...metadata } = object.metadata;
+    const options = { signal: neverAborted, fieldManager };
+    if (resourceVersion === undefined) void this.create({ ...object, metadata }, options);
+    else void this.update({ ...object, metadata: { ...metadata, resourceVersion } }, options);
+    const { status } = object as { readonly status?: unknown };
+    if (status !== undefined) void this.setStatus(reference, status, options);
+  }
+
+  /** Deletes the object at once. */
+  remove(object: KubeObject | ObjectReference): void {
+    void this.delete("metadata" in object ? referenceTo(object) : object, { signal: neverAborted });
+  }
+
   /** Returns the stored object without making a request. */
   find(reference: ObjectReference): KubeObject | undefined {
     return this.#objects.find(reference);
@@ -207,6 +232,11 @@ export class MemoryApi implements KubeApi {
       await sending.return({ reason: "aborted" });
     }
   }
+}
+
+function referenceTo({ apiVersion, kind, metadata }: KubeObject): ObjectReference {
+  const { name = "", namespace } = metadata;
+  return { apiVersion, kind, name, ...(namespace !== undefined && { namespace }) };
 }
 
 function shown(object: StoredObject, { metadataOnly = false }: ReadOptions): KubeObject {

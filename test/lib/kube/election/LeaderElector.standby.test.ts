@@ -6,19 +6,19 @@ import { microTime } from "../../../../lib/kube/KubeObject.ts";
 import type { Lease, LeaseSpec } from "../../../../lib/kube/election/Lease.ts";
 import { Heartbeat } from "../../../../lib/runtime/Heartbeat.ts";
 import { peersObjects } from "../../../../testkit/api/peersObjects.ts";
-import { type RecordedCall, TroubledApi } from "../../../../testkit/api/TroubledApi.ts";
+import { type RecordedCall, FaultyApi } from "../../../../testkit/api/FaultyApi.ts";
 import { VirtualClock } from "../../../../testkit/time/VirtualClock.ts";
 import { Candidate } from "../../../../testkit/programs/Candidate.ts";
 import type { CandidateOptions } from "../../../../testkit/programs/Candidate.ts";
 
 const minute = 60_000;
 let clock = new VirtualClock();
-let api = new TroubledApi(clock);
+let api = FaultyApi.inMemory(clock);
 let candidates: Candidate[] = [];
 
 function open(spec?: LeaseSpec): void {
   clock = new VirtualClock();
-  api = new TroubledApi(clock);
+  api = FaultyApi.inMemory(clock);
   candidates = [];
   leaderClock = steadyClock;
   if (spec) write(spec);
@@ -27,7 +27,7 @@ function open(spec?: LeaseSpec): void {
 function write(spec: LeaseSpec, labels: Readonly<Record<string, string>> = {}): void {
   const metadata = { namespace: "stellar-system", name: "stellar-peers", labels };
   const lease: Lease = { apiVersion: "coordination.k8s.io/v1", kind: "Lease", metadata, spec };
-  api.put(lease);
+  api.server.put(lease);
 }
 
 /** The leader's wall clock, which is decades behind. */
@@ -63,7 +63,7 @@ function count(...verbs: readonly RecordedCall["verb"][]): number {
 }
 
 function stored(): LeaseSpec | undefined {
-  const lease: Lease | undefined = api.read(peersObjects.lease);
+  const lease: Lease | undefined = api.server.find(peersObjects.lease);
   return lease?.spec;
 }
 
@@ -235,7 +235,7 @@ describe("LeaderElector on standby", () => {
     };
     await clock.advance(minute);
     assert.equal(api.watching, 1);
-    api.remove(peersObjects.lease);
+    api.server.remove(peersObjects.lease);
     await clock.advance(minute);
     assert.equal(api.watching, 1);
     renew("another");

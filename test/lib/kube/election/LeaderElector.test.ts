@@ -5,14 +5,14 @@ import type { Lease, LeaseSpec } from "../../../../lib/kube/election/Lease.ts";
 import { StepDownError } from "../../../../lib/kube/election/StepDownError.ts";
 import { Heartbeat } from "../../../../lib/runtime/Heartbeat.ts";
 import { peersObjects } from "../../../../testkit/api/peersObjects.ts";
-import { TroubledApi } from "../../../../testkit/api/TroubledApi.ts";
+import { FaultyApi } from "../../../../testkit/api/FaultyApi.ts";
 import { VirtualClock } from "../../../../testkit/time/VirtualClock.ts";
 import { Candidate } from "../../../../testkit/programs/Candidate.ts";
 import type { CandidateOptions } from "../../../../testkit/programs/Candidate.ts";
 
 const hour = 3_600_000;
 let clock = new VirtualClock();
-let api = new TroubledApi(clock);
+let api = FaultyApi.inMemory(clock);
 let candidates: Candidate[] = [];
 
 function lease(spec: LeaseSpec = {}): Lease {
@@ -25,16 +25,16 @@ function lease(spec: LeaseSpec = {}): Lease {
 }
 
 function stored(): LeaseSpec | undefined {
-  const lease: Lease | undefined = api.read(peersObjects.lease);
+  const lease: Lease | undefined = api.server.find(peersObjects.lease);
   return lease?.spec;
 }
 
 function open(spec?: LeaseSpec): void {
   clock = new VirtualClock();
-  api = new TroubledApi(clock);
+  api = FaultyApi.inMemory(clock);
   candidates = [];
-  api.put({ apiVersion: "v1", kind: "Namespace", metadata: { name: "stellar-system" } });
-  if (spec) api.put(lease(spec));
+  api.server.put({ apiVersion: "v1", kind: "Namespace", metadata: { name: "stellar-system" } });
+  if (spec) api.server.put(lease(spec));
 }
 
 function candidate(identity: string, options: Partial<CandidateOptions> = {}): Candidate {
@@ -176,7 +176,7 @@ describe("LeaderElector", () => {
     const a = candidate("a", {
       work: async (_term, signal) => {
         await clock.sleep(hour, signal).catch(() => undefined);
-        api.put(lease({ holderIdentity: "b", leaseTransitions: 2, leaseDurationSeconds: 15 }));
+        api.server.put(lease({ holderIdentity: "b", leaseTransitions: 2, leaseDurationSeconds: 15 }));
       },
     });
     await clock.advance(1000);
@@ -273,7 +273,7 @@ describe("LeaderElector", () => {
     open({});
     const a = candidate("a");
     await clock.advance(1000);
-    api.put(lease({ holderIdentity: "b", leaseTransitions: 2, leaseDurationSeconds: 15 }));
+    api.server.put(lease({ holderIdentity: "b", leaseTransitions: 2, leaseDurationSeconds: 15 }));
     await clock.advance(1);
     assert.ok(!a.acting);
     assert.deepEqual(a.elector.leadership(), { role: "following", holder: "b" });
@@ -284,7 +284,7 @@ describe("LeaderElector", () => {
     open({});
     const a = candidate("a");
     await clock.advance(1000);
-    api.remove(peersObjects.lease);
+    api.server.remove(peersObjects.lease);
     await clock.advance(40_000);
     assert.ok(!a.acting);
     assert.deepEqual(a.elector.leadership(), { role: "following", holder: "" });
@@ -292,7 +292,7 @@ describe("LeaderElector", () => {
     assert.equal(missing.length, 1);
     assert.match(missing[0]?.message ?? "", /stellar-system\/stellar-peers does not exist.*provisioner/);
     assert.equal(api.calls.filter((call) => call.verb === "create").length, 0);
-    api.put(lease({ leaseTransitions: 9 }));
+    api.server.put(lease({ leaseTransitions: 9 }));
     await clock.advance(1000);
     assert.deepEqual(a.elector.leadership(), { role: "leading", epoch: 10 });
   });
@@ -324,7 +324,7 @@ describe("LeaderElector", () => {
     open({});
     const a = candidate("a");
     await clock.advance(1000);
-    api.put(lease({ ...stored(), leaseTransitions: 40 }));
+    api.server.put(lease({ ...stored(), leaseTransitions: 40 }));
     await clock.advance(12_000);
     assert.deepEqual(a.epochs, [1, 40]);
   });
@@ -333,7 +333,7 @@ describe("LeaderElector", () => {
     open({});
     const a = candidate("a");
     await clock.advance(1000);
-    api.put(lease({ ...stored(), leaseDurationSeconds: 1 }));
+    api.server.put(lease({ ...stored(), leaseDurationSeconds: 1 }));
     const b = candidate("b");
     await clock.advance(12_000);
     assert.equal(stored()?.leaseDurationSeconds, 15);

@@ -1,14 +1,14 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
 import { ReflectorSet } from "../../../../lib/kube/reflector/ReflectorSet.ts";
-import { TroubledApi } from "../../../../testkit/api/TroubledApi.ts";
+import { FaultyApi } from "../../../../testkit/api/FaultyApi.ts";
 import { VirtualClock } from "../../../../testkit/time/VirtualClock.ts";
 
 const collection = { apiVersion: "v1", kind: "Namespace" };
 
 it("a fixed watch of a ReflectorSet lasts as long as its run, and reports only to its own handler", async () => {
   const clock = new VirtualClock();
-  const api = new TroubledApi(clock);
+  const api = FaultyApi.inMemory(clock);
   const calls: string[] = [];
   const set = new ReflectorSet({
     api,
@@ -26,7 +26,7 @@ it("a fixed watch of a ReflectorSet lasts as long as its run, and reports only t
   const running = set.run(stop.signal);
   await clock.advance(1_000);
   set.prune();
-  api.put({ ...collection, metadata: { name: "new" } });
+  api.server.put({ ...collection, metadata: { name: "new" } });
   await clock.advance(1_000);
   assert.ok(reflector.items().has("/new"));
   assert.deepEqual(calls, ["own", "own"]);

@@ -7,7 +7,7 @@ import {
   ProvisionView,
   type ProvisionViewOptions,
 } from "../../../../webhook/provision/observe/ProvisionView.ts";
-import { TroubledApi } from "../../../../testkit/api/TroubledApi.ts";
+import { FaultyApi } from "../../../../testkit/api/FaultyApi.ts";
 import { MemoryApi } from "../../../../testkit/api/memory/MemoryApi.ts";
 import { VirtualClock } from "../../../../testkit/time/VirtualClock.ts";
 import { provisionSettings } from "../../../../testkit/fixtures/emptyCluster.ts";
@@ -81,7 +81,7 @@ describe("what the provisioner sees at its start", () => {
 
   it("shows no pods while a watch fails: others may not be ready any more", async () => {
     const clock = new VirtualClock();
-    const api = new TroubledApi(clock);
+    const api = FaultyApi.inMemory(clock);
     const view = viewOf(api, clock, {
       onChange: () => undefined,
       onPods: () => undefined,
