@@ -1,31 +1,25 @@
 import assert from "node:assert/strict";
 import { describe, it, type TestContext } from "node:test";
-import { Agent } from "../../agent/Agent.ts";
 import { parseAgentSettings } from "../../agent/agentSettings.ts";
 import { isPreferredCandidate } from "../../agent/candidacy.ts";
-import { AgentMetrics } from "../../agent/status/AgentMetrics.ts";
 import { ApiError } from "../../lib/kube/ApiError.ts";
 import type { KubeApi } from "../../lib/kube/KubeApi.ts";
 import type { KubeObject } from "../../lib/kube/KubeObject.ts";
-import type { Clock } from "../../lib/runtime/Clock.ts";
 import { CoreModel } from "../../testkit/core/fake/CoreModel.ts";
 import { FakeNetwork } from "../../testkit/core/fake/FakeNetwork.ts";
-import { ModelCoreApi } from "../../testkit/core/fake/ModelCoreApi.ts";
-import { ModelProbe } from "../../testkit/core/fake/ModelProbe.ts";
 import { MemoryApi } from "../../testkit/api/memory/MemoryApi.ts";
 import { openPeersObjects } from "../../testkit/api/memory/openNamespace.ts";
 import { peersObjects } from "../../testkit/api/peersObjects.ts";
 import { FaultyApi } from "../../testkit/api/FaultyApi.ts";
 import { SeededRandom } from "../../testkit/time/SeededRandom.ts";
-import { RecordedLog } from "../../testkit/programs/RecordedLog.ts";
 import { VirtualClock } from "../../testkit/time/VirtualClock.ts";
 import { objects } from "../../testkit/fixtures/objects.ts";
 import { makePeer } from "../../testkit/fixtures/makePeer.ts";
+import { besideCore, createAgent } from "../../testkit/programs/createAgent.ts";
 
 const minute = 60_000;
 const namespace = "val";
 const { signal } = new AbortController();
-const noDirectory = { read: async () => undefined, watch: () => ({ close: async () => undefined }) };
 
 /** The agent may no longer read validators. It keeps its open watches and its rights to the Lease. */
 function loseRights(api: FaultyApi | undefined): void {
@@ -36,12 +30,12 @@ function loseRights(api: FaultyApi | undefined): void {
   };
 }
 
-function startAgent(t: TestContext, index: number, api: KubeApi, clock: VirtualClock & Clock): void {
+function startAgent(t: TestContext, index: number, api: KubeApi, clock: VirtualClock): void {
   const network = new FakeNetwork({ quorum: 1 });
   const address = `10.0.0.${index}:11625`;
   const core = new CoreModel({ clock, network, name: `v${index}`, address, passphrase: "p" });
   core.start();
-  const agent = new Agent({
+  const agent = createAgent({
     settings: parseAgentSettings({
       POD_NAMESPACE: namespace,
       POD_NAME: `v${index}-0`,
@@ -50,15 +44,8 @@ function startAgent(t: TestContext, index: number, api: KubeApi, clock: VirtualC
       CANDIDATE: "true",
     }),
     api,
-    core: new ModelCoreApi(core),
-    probe: new ModelProbe(network, core),
-    directoryAccess: noDirectory,
-    clock,
+    ...besideCore(network, core),
     random: new SeededRandom(index),
-    log: new RecordedLog(),
-    metrics: new AgentMetrics({ version: "0" }),
-    version: "0",
-    onNetwork: () => undefined,
   });
   const ending = new AbortController();
   const ended = agent.run(ending.signal).catch(() => undefined);

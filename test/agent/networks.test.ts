@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, it, type TestContext } from "node:test";
-import { Agent } from "../../agent/Agent.ts";
+import type { Agent } from "../../agent/Agent.ts";
 import { parseAgentSettings } from "../../agent/agentSettings.ts";
 import { AgentMetrics } from "../../agent/status/AgentMetrics.ts";
 import { networkOf } from "../../lib/contract/networks.ts";
@@ -9,8 +9,6 @@ import type { ClusterPod, ConfigMap, Service } from "../../lib/kube/KubeObject.t
 import { planServices } from "../../webhook/provision/plan/planServices.ts";
 import { CoreModel } from "../../testkit/core/fake/CoreModel.ts";
 import { FakeNetwork } from "../../testkit/core/fake/FakeNetwork.ts";
-import { ModelCoreApi } from "../../testkit/core/fake/ModelCoreApi.ts";
-import { ModelProbe } from "../../testkit/core/fake/ModelProbe.ts";
 import { MemoryApi } from "../../testkit/api/memory/MemoryApi.ts";
 import { openNamespace, openPeersObjects } from "../../testkit/api/memory/openNamespace.ts";
 import { peersObjects } from "../../testkit/api/peersObjects.ts";
@@ -21,13 +19,13 @@ import { emptyCluster, provisionSettings } from "../../testkit/fixtures/emptyClu
 import { SliceController } from "../../testkit/cluster/SliceController.ts";
 import { runningPod } from "../../testkit/cluster/workloads.ts";
 import { readSetup } from "./discover/readSetup.ts";
+import { besideCore, createAgent } from "../../testkit/programs/createAgent.ts";
 
 const minute = 60_000;
 const testnet = "Test SDF Network ; September 2015";
 const mainnet = "Public Global Stellar Network ; September 2015";
 const [harbor, lagoon] = ["Harbor ; 2026", "Lagoon ; 2026"];
 const call = { signal: new AbortController().signal };
-const noDirectory = { read: async () => undefined, watch: () => ({ close: async () => undefined }) };
 
 type Template = Pick<ClusterPod, "metadata" | "spec">;
 
@@ -96,7 +94,7 @@ class Fleet {
 
   start(pod: string): void {
     const [namespace, name] = pod.split("/");
-    const { clock, network, api } = this;
+    const { network, api } = this;
     const core = this.cores.get(pod);
     assert.ok(core);
     const [log, metrics, stop] = [
@@ -104,7 +102,7 @@ class Fleet {
       new AgentMetrics({ version: "0" }),
       new AbortController(),
     ];
-    const agent = new Agent({
+    const agent = createAgent({
       settings: parseAgentSettings({
         POD_NAMESPACE: namespace,
         POD_NAME: name,
@@ -113,15 +111,10 @@ class Fleet {
         CANDIDATE: core.options.quorumMember === true ? "true" : "auto",
       }),
       api,
-      clock,
       log,
       metrics,
-      core: new ModelCoreApi(core),
-      probe: new ModelProbe(network, core),
-      directoryAccess: noDirectory,
+      ...besideCore(network, core),
       random: new SeededRandom(this.agents.size + 1),
-      version: "0",
-      onNetwork: () => undefined,
     });
     agent.run(stop.signal).catch(() => undefined);
     this.agents.set(pod, { agent, log, metrics, stop });

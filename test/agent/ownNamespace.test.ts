@@ -1,16 +1,11 @@
 import assert from "node:assert/strict";
 import { describe, it, type TestContext } from "node:test";
-import { Agent } from "../../agent/Agent.ts";
 import { parseAgentSettings } from "../../agent/agentSettings.ts";
-import { AgentMetrics } from "../../agent/status/AgentMetrics.ts";
 import { CoreModel } from "../../testkit/core/fake/CoreModel.ts";
 import { FakeNetwork } from "../../testkit/core/fake/FakeNetwork.ts";
-import { ModelCoreApi } from "../../testkit/core/fake/ModelCoreApi.ts";
-import { ModelProbe } from "../../testkit/core/fake/ModelProbe.ts";
 import { MemoryApi } from "../../testkit/api/memory/MemoryApi.ts";
 import { openPeersObjects } from "../../testkit/api/memory/openNamespace.ts";
 import { peersObjects } from "../../testkit/api/peersObjects.ts";
-import { RecordedLog } from "../../testkit/programs/RecordedLog.ts";
 import { FaultyApi } from "../../testkit/api/FaultyApi.ts";
 import { VirtualClock } from "../../testkit/time/VirtualClock.ts";
 import { makeValidator } from "../../testkit/fixtures/makeValidator.ts";
@@ -18,6 +13,7 @@ import { ScriptedSelection } from "./apply/ScriptedSelection.ts";
 import { readSetup } from "./discover/readSetup.ts";
 import { slicesOfService } from "../../testkit/cluster/slicesOfService.ts";
 import { objects } from "../../testkit/fixtures/objects.ts";
+import { besideCore, createAgent } from "../../testkit/programs/createAgent.ts";
 
 /** Runs the agent of live/v-0 beside a restored copy of its namespace. Returns whom it dials and how many it lists. */
 async function runBesideCopy(t: TestContext, namespaces: string): Promise<readonly unknown[]> {
@@ -44,18 +40,10 @@ async function runBesideCopy(t: TestContext, namespaces: string): Promise<readon
   assert.ok(core);
   for (const each of [core, ...others]) each.start();
   const pod = { POD_NAMESPACE: "live", POD_NAME: "v-0", POD_UID: "uid", POD_IP: "10.0.0.1" };
-  const agent = new Agent({
+  const agent = createAgent({
     settings: parseAgentSettings({ ...pod, DISCOVERY_NAMESPACES: namespaces }),
     api,
-    core: new ModelCoreApi(core),
-    probe: new ModelProbe(network, core),
-    directoryAccess: { read: async () => undefined, watch: () => ({ close: async () => undefined }) },
-    clock,
-    random: { next: () => 0.5 },
-    log: new RecordedLog(),
-    metrics: new AgentMetrics({ version: "0" }),
-    version: "0",
-    onNetwork: () => undefined,
+    ...besideCore(network, core),
   });
   const stop = new AbortController();
   const running = agent.run(stop.signal).catch(() => undefined);

@@ -1,29 +1,23 @@
 import assert from "node:assert/strict";
 import { describe, it, type TestContext } from "node:test";
-import { Agent } from "../../agent/Agent.ts";
 import { parseAgentSettings } from "../../agent/agentSettings.ts";
-import { AgentMetrics } from "../../agent/status/AgentMetrics.ts";
 import type { KubeApi } from "../../lib/kube/KubeApi.ts";
 import type { Lease } from "../../lib/kube/election/Lease.ts";
 import type { KubeObject } from "../../lib/kube/KubeObject.ts";
 import { CoreModel } from "../../testkit/core/fake/CoreModel.ts";
 import { FakeNetwork } from "../../testkit/core/fake/FakeNetwork.ts";
-import { ModelCoreApi } from "../../testkit/core/fake/ModelCoreApi.ts";
-import { ModelProbe } from "../../testkit/core/fake/ModelProbe.ts";
 import { MemoryApi } from "../../testkit/api/memory/MemoryApi.ts";
 import { openPeersObjects } from "../../testkit/api/memory/openNamespace.ts";
 import { peersObjects } from "../../testkit/api/peersObjects.ts";
 import { FaultyApi } from "../../testkit/api/FaultyApi.ts";
-import { RecordedLog } from "../../testkit/programs/RecordedLog.ts";
 import { VirtualClock } from "../../testkit/time/VirtualClock.ts";
 import { objects } from "../../testkit/fixtures/objects.ts";
+import { besideCore, createAgent } from "../../testkit/programs/createAgent.ts";
 
 const minute = 60_000;
 const passphrase = "Test SDF Network ; September 2015";
 const namespace = "validators";
 const { signal } = new AbortController();
-
-const noDirectory = { read: async () => undefined, watch: () => ({ close: async () => undefined }) };
 
 async function createValidator(api: KubeApi, name: string, ip: string, network: string): Promise<void> {
   const slice = objects.slice(name, [objects.endpoint(ip, { pod: `${name}-0` })], {
@@ -54,7 +48,7 @@ async function open(t: TestContext, candidate: string, validators = ["a", "b", "
   start("m", 4, "Public Global Stellar Network ; September 2015");
   if (validators.length > 0) await createValidator(memory, "m", "10.0.0.4", "mainnet");
   const core = start("watcher", 9);
-  const agent = new Agent({
+  const agent = createAgent({
     settings: parseAgentSettings({
       POD_NAMESPACE: namespace,
       POD_NAME: "watcher-0",
@@ -63,15 +57,7 @@ async function open(t: TestContext, candidate: string, validators = ["a", "b", "
       CANDIDATE: candidate,
     }),
     api,
-    core: new ModelCoreApi(core),
-    probe: new ModelProbe(network, core),
-    directoryAccess: noDirectory,
-    clock,
-    random: { next: () => 0.5 },
-    log: new RecordedLog(),
-    metrics: new AgentMetrics({ version: "0" }),
-    version: "0",
-    onNetwork: () => undefined,
+    ...besideCore(network, core),
   });
   const ending = new AbortController();
   const ended = agent.run(ending.signal).catch(() => undefined);

@@ -1,14 +1,14 @@
-import { Agent } from "../../agent/Agent.ts";
+import type { Agent } from "../../agent/Agent.ts";
 import { parseAgentSettings } from "../../agent/agentSettings.ts";
 import { HttpCoreApi } from "../../agent/core/HttpCoreApi.ts";
 import type { PeerProbe } from "../../agent/core/PeerProbe.ts";
 import { fileSystemAccess } from "../../agent/files/DirectoryAccess.ts";
-import { AgentMetrics } from "../../agent/status/AgentMetrics.ts";
 import type { AgentStatus } from "../../lib/contract/status/AgentStatus.ts";
 import type { KubeApi } from "../../lib/kube/KubeApi.ts";
 import { systemClock } from "../../lib/runtime/Clock.ts";
 import { systemRandom } from "../../lib/runtime/Random.ts";
 import { RecordedLog } from "./RecordedLog.ts";
+import { createAgent } from "./createAgent.ts";
 
 export interface RunningAgentOptions {
   /** The agent owns this client and closes it. */
@@ -25,11 +25,6 @@ export interface RunningAgentOptions {
   readonly log?: RecordedLog;
 }
 
-const nobody: PeerProbe = {
-  resolve: () => Promise.reject(new Error("no name resolves here")),
-  identify: () => Promise.reject(new Error("nobody answers here")),
-};
-
 /** A complete agent with its own API connection. By default, its Core does not respond. */
 export class RunningAgent {
   readonly log: RecordedLog;
@@ -40,7 +35,7 @@ export class RunningAgent {
   readonly #ended: Promise<unknown>;
 
   constructor(options: RunningAgentOptions) {
-    const { api, identity, peers, environment, log = new RecordedLog(), probe = nobody } = options;
+    const { api, identity, peers, environment, log = new RecordedLog(), probe } = options;
     this.identity = identity;
     this.log = log;
     const [namespace, name, uid] = identity.split("/");
@@ -58,7 +53,7 @@ export class RunningAgent {
     const clock = systemClock;
     this.#api = api;
     const core = new HttpCoreApi({ url: settings.coreUrl, reloadPath: settings.reloadPath, clock });
-    this.#agent = new Agent({
+    this.#agent = createAgent({
       directoryAccess: fileSystemAccess,
       settings,
       api: this.#api,
@@ -67,9 +62,6 @@ export class RunningAgent {
       clock,
       random: systemRandom,
       log: this.log,
-      metrics: new AgentMetrics({ version: "0" }),
-      version: "0",
-      onNetwork: () => undefined,
     });
     this.#ended = this.#agent.run(this.#stop.signal).catch((error: unknown) => error);
   }

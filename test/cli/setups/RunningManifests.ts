@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { Registry } from "prom-client";
-import { Agent } from "../../../agent/Agent.ts";
+import type { Agent } from "../../../agent/Agent.ts";
 import { parseAgentSettings } from "../../../agent/agentSettings.ts";
 import type { PeerProbe } from "../../../agent/core/PeerProbe.ts";
 import { AgentMetrics } from "../../../agent/status/AgentMetrics.ts";
@@ -29,6 +29,7 @@ import { patchPod } from "../../lib/inject/patchPod.ts";
 import { type CoreFacts, type Manifests } from "./Manifests.ts";
 import { SliceController } from "../../../testkit/cluster/SliceController.ts";
 import { podsOf, runningPod } from "../../../testkit/cluster/workloads.ts";
+import { createAgent } from "../../../testkit/programs/createAgent.ts";
 
 /** An API server with the chart installed. */
 export interface InstalledServer {
@@ -42,8 +43,6 @@ export interface InstalledServer {
   readonly environment: Readonly<Record<string, string | undefined>>;
   readonly version: string;
 }
-
-const noFiles = { read: () => Promise.resolve(undefined), watch: () => ({ close: () => Promise.resolve() }) };
 
 /**
  * Runs a user's manifests in one process: the product's injection, provisioner and agents, with model Cores and
@@ -183,20 +182,17 @@ export class RunningManifests {
         ),
       );
       const isReached = this.#httpPorts.get(core) === Number(new URL(settings.coreUrl).port);
-      const agent = new Agent({
+      const agent = createAgent({
         settings,
         api: await this.#server.agentApi(pod),
         core: new ModelCoreApi(
           isReached ? core : this.#core(`stopped ${name}`, `192.0.2.${index + 1}:1`, "none"),
         ),
         probe: this.#probeOf(core),
-        directoryAccess: noFiles,
         clock: this.#server.clock,
         random: new SeededRandom(index + 1),
-        log: new RecordedLog(),
         metrics: new AgentMetrics({ version: this.#server.version, installation: names.namespace }),
         version: this.#server.version,
-        onNetwork: () => undefined,
       });
       this.#agents.set(objectKey(pod), agent);
       const ending = new AbortController();

@@ -1,4 +1,4 @@
-import { Agent } from "../../../agent/Agent.ts";
+import type { Agent } from "../../../agent/Agent.ts";
 import type { AgentSettings } from "../../../agent/agentSettings.ts";
 import type { PeerProbe } from "../../../agent/core/PeerProbe.ts";
 import type { AgentStatus } from "../../../lib/contract/status/AgentStatus.ts";
@@ -9,6 +9,7 @@ import { FaultyCore, promptCore } from "./FaultyCore.ts";
 import type { SeededRandom } from "../../../testkit/time/SeededRandom.ts";
 import type { SimulatedProcess } from "./SimulatedProcess.ts";
 import { Mount, type Validator, type ValidatorPod } from "./Validator.ts";
+import { createAgent } from "../../../testkit/programs/createAgent.ts";
 
 const ignore = (): void => undefined;
 
@@ -93,7 +94,7 @@ export class SimulatedAgent {
         if (this.quorumSet?.startedOn !== startedOn) this.quorumSet = { keys, startedOn };
       },
     });
-    this.agent = new Agent({
+    this.agent = createAgent({
       settings: settingsOf(options),
       api: process.api,
       core,
@@ -104,7 +105,6 @@ export class SimulatedAgent {
       log: process.log,
       metrics,
       version: "simulated",
-      onNetwork: ignore,
     });
   }
 
