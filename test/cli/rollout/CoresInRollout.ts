@@ -5,6 +5,7 @@ import { FakeNetwork } from "../../../testkit/core/fake/FakeNetwork.ts";
 import { VirtualClock } from "../../../testkit/time/VirtualClock.ts";
 import { RecordedTerminal } from "../../../testkit/programs/RecordedTerminal.ts";
 import { type Containers, RolloutCluster } from "../../../testkit/cluster/RolloutCluster.ts";
+import { answerRequest } from "../../../testkit/core/fake/answerRequest.ts";
 
 interface Outcome {
   readonly code: number | undefined;
@@ -102,7 +103,7 @@ export class CoresInRollout implements Containers {
   }
 
   async ask(pod: string, path: string): Promise<string | undefined> {
-    const answer = this.core(pod).running ? this.core(pod).answer("GET", path) : undefined;
+    const answer = this.core(pod).running ? answerRequest(this.core(pod), "GET", path) : undefined;
     return answer?.kind === "answer" ? answer.body : undefined;
   }
 

@@ -24,11 +24,13 @@ function importsWhere(matches: (from: string, to: string) => boolean): readonly 
   return edges.filter(({ from, to }) => matches(from, to)).map(({ from, to }) => `${from} imports ${to}`);
 }
 
-describe("the tools", () => {
+describe("the tests, the test kit and the tools", () => {
   it("are in no import cycle, not even of types", () => {
-    assert.deepEqual(findCycles(modules.filter(({ path }) => isIn(path, "tools"))), []);
+    assert.deepEqual(findCycles(modules), []);
   });
+});
 
+describe("the tools", () => {
   it("import the test kit, but nothing from test/", () => {
     assert.ok(edges.some(({ from, to }) => isIn(from, "tools") && isIn(to, "testkit")));
     assert.deepEqual(

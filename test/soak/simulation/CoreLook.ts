@@ -1,5 +1,4 @@
-import type { CoreModel } from "../../../testkit/core/fake/CoreModel.ts";
-import type { FakeConnection } from "../../../testkit/core/fake/CoreNetwork.ts";
+import type { CoreModel, FakeConnection } from "../../../testkit/core/fake/CoreModel.ts";
 
 /** The truth about a Core at the moment when its agent read its peers. Rules judge the agent's next step by it. */
 export interface CoreLook {

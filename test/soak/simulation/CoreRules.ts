@@ -1,5 +1,4 @@
-import { type CoreModel, wasHealthy } from "../../../testkit/core/fake/CoreModel.ts";
-import type { FakeConnection, PendingConnection } from "../../../testkit/core/fake/CoreNetwork.ts";
+import { type CoreModel, type FakeConnection, type PendingConnection, wasHealthy } from "../../../testkit/core/fake/CoreModel.ts";
 import type { Rules } from "./Rules.ts";
 import type { Truth } from "./Truth.ts";
 

@@ -1,12 +1,13 @@
-import type { CoreModel, RecordedDrop } from "../../../testkit/core/fake/CoreModel.ts";
-import type { FakeConnection } from "../../../testkit/core/fake/CoreNetwork.ts";
+import type { CoreModel, FakeConnection, RecordedDrop } from "../../../testkit/core/fake/CoreModel.ts";
 import { promptCore } from "./FaultyCore.ts";
 import { isInQuorumSet } from "./isInQuorumSet.ts";
 import type { SimulatedAgent } from "./SimulatedAgent.ts";
 import type { SimulatedProcess } from "./SimulatedProcess.ts";
-import type { Validator, ValidatorPod } from "./Validator.ts";
+import type { ValidatorPod } from "./Validator.ts";
 import { fairWeather } from "../../../testkit/api/Weather.ts";
-import type { Simulation } from "./Simulation.ts";
+import type { RuleContext } from "./RuleContext.ts";
+import type { DroppedPeerRules } from "./DroppedPeerRules.ts";
+import type { RoomRules } from "./RoomRules.ts";
 
 /** Milliseconds within which an undisturbed agent drops a dead connection once its validator answers elsewhere. */
 const dropsWithin = 20_000;
@@ -47,46 +48,25 @@ interface Attempt {
   isExcused: boolean;
 }
 
-/** A Core that a pod of the cluster runs or ran. */
-interface Origin {
-  readonly validator: Validator;
-  readonly since: number;
-}
-
 /** Invariants for the connections that agents drop, and for those that they must drop. */
 export class DropRules {
-  readonly #world: Simulation;
-  readonly #origins = new Map<CoreModel, Origin>();
+  readonly #world: RuleContext;
+  readonly #droppedPeerRules: DroppedPeerRules;
+  readonly #roomRules: RoomRules;
   readonly #attempts = new WeakMap<SimulatedAgent, Attempt[]>();
   /** By agent and vanished Core: since when nothing has kept the agent from dropping the dead connection. */
   readonly #dueSince = new WeakMap<SimulatedAgent, ReadonlyMap<CoreModel, number>>();
 
-  constructor(world: Simulation) {
+  constructor(world: RuleContext, droppedPeerRules: DroppedPeerRules, roomRules: RoomRules) {
     this.#world = world;
-  }
-
-  started(validator: Validator, { core }: ValidatorPod): void {
-    this.#origins.set(core, { validator, since: this.#world.time.monotonic() });
-  }
-
-  /** True for a validator of the cluster, as opposed to a watcher or a public peer. */
-  isValidator(core: CoreModel): boolean {
-    return this.#origins.get(core)?.validator.watches === false;
-  }
-
-  /** True if the agent beside `core` may make room for `other`. */
-  isEntitled(core: CoreModel, other: CoreModel): boolean {
-    return isInQuorumSet(core, other) || !this.isForeign(core, other);
-  }
-
-  /** True if the two Cores run in different namespaces. */
-  isForeign(core: CoreModel, other: CoreModel): boolean {
-    return this.#origins.get(core)?.validator.namespace !== this.#origins.get(other)?.validator.namespace;
+    this.#droppedPeerRules = droppedPeerRules;
+    this.#roomRules = roomRules;
   }
 
   /** True if the agent has made room for a validator of another namespace. */
   madeForeignRoom(agent: SimulatedAgent, core: CoreModel): boolean {
-    return this.#attempts.get(agent)?.some(({ wanted }) => this.isForeign(core, wanted)) === true;
+    const { origins } = this.#world;
+    return this.#attempts.get(agent)?.some(({ wanted }) => origins.isForeign(core, wanted)) === true;
   }
 
   /** True if the agent has made room that did not help, and so may be backing off. */
@@ -111,16 +91,16 @@ export class DropRules {
     const checkedAt = agent.look?.at ?? -Infinity;
     if (connection.dead || connection.authenticatedAt >= checkedAt || this.#isSuperseded(connection.other))
       return;
-    const { droppedPeerRules, peering, roomRules } = this.#world;
+    const { origins, peering } = this.#world;
     const { direction, other } = connection;
-    const isOurs = direction === "outbound" && (this.isValidator(other) || peering.isStatic(other));
+    const isOurs = direction === "outbound" && (origins.isValidator(other) || peering.isStatic(other));
     const objection = this.#objection(agent, core, drop, checkedAt);
     if (dropPeers === "dead") violated("alive, with DROP_PEERS=dead");
     else if (!isOurs) {
       if (objection !== undefined) violated(objection);
-      droppedPeerRules.dropped(agent, pod, connection, drop.kept);
-    } else if (objection !== undefined && !droppedPeerRules.mayUndo(agent, other)) {
-      const untimely = roomRules.objectionToGivingBack(agent, pod);
+      this.#droppedPeerRules.dropped(agent, pod, connection, drop.kept);
+    } else if (objection !== undefined && !this.#droppedPeerRules.mayUndo(agent, other)) {
+      const untimely = this.#roomRules.objectionToGivingBack(agent, pod);
       if (untimely !== undefined) violated(`${objection}, ${untimely}`);
     }
   }
@@ -128,13 +108,10 @@ export class DropRules {
   /** Called when an agent logs that it made room for a validator, which it names as `NAMESPACE/NAME`. */
   madeRoom({ agent, core }: ValidatorPod, peer: string): void {
     if (!agent) return;
-    const [wanted] =
-      [...this.#origins].findLast(
-        ([, { validator }]) => `${validator.namespace}/${validator.name}` === peer.replace(/-0$/, ""),
-      ) ?? [];
-    const { rules, time } = this.#world;
+    const { origins, rules, time } = this.#world;
+    const wanted = origins.lastCoreOf(peer.replace(/-0$/, ""));
     const what = `${agent.process.name} makes room for ${peer}`;
-    if (!wanted || !this.isValidator(wanted) || !this.isEntitled(core, wanted)) {
+    if (!wanted || !origins.isValidator(wanted) || !origins.isEntitled(core, wanted)) {
       rules.violated(`${what}, which is no validator of its namespace or quorum set`);
       return;
     }
@@ -143,8 +120,8 @@ export class DropRules {
     if (agent.look?.state === "Joining SCP" && !isInQuorumSet(core, wanted))
       rules.violated(`${what}, which is not in its quorum set, while Core searches for its quorum`);
     if (
-      this.isForeign(core, wanted) &&
-      attempts.some((each) => this.isForeign(core, each.wanted) && each.at > time.monotonic() - foreignPause)
+      origins.isForeign(core, wanted) &&
+      attempts.some((each) => origins.isForeign(core, each.wanted) && each.at > time.monotonic() - foreignPause)
     )
       rules.violated(`${what}, its second drop for another namespace`);
     const inVain = attempts.filter(
@@ -228,12 +205,12 @@ export class DropRules {
    * front of the successor, so it takes the connection for dead when the successor is replaced in turn.
    */
   #isSuperseded(other: CoreModel): boolean {
-    const addresses = this.#origins.get(other)?.validator.addresses ?? [];
+    const addresses = this.#world.origins.get(other)?.validator.addresses ?? [];
     return addresses.slice(0, -2).some(({ value }) => other.address.startsWith(`${value}:`));
   }
 
   #isListed(agent: SimulatedAgent, other: CoreModel): boolean {
-    const origin = this.#origins.get(other);
+    const origin = this.#world.origins.get(other);
     if (!origin || origin.validator.watches || origin.validator.pod?.core !== other) return false;
     const { apply, discovery } = agent.status();
     const isOld = this.#world.time.monotonic() - origin.since > surelySeen;
@@ -251,13 +228,13 @@ export class DropRules {
   ): boolean {
     const { network } = this.#world.cluster;
     const { process } = agent;
-    const successor = this.#origins.get(other)?.validator.pod?.core;
+    const successor = this.#world.origins.get(other)?.validator.pod?.core;
     if (!successor?.running || !network.coreAt(successor.address) || successor.passphrase !== core.passphrase)
       return false;
     const isCalm = process.line.weather === fairWeather && !process.clock.stoodStill(dropsWithin);
     if (!isCalm || !core.answersPlainly || coreLatency !== promptCore || address !== other.address)
       return false;
-    const [own, others] = [core, other].map((each) => this.#origins.get(each)?.validator.namespace);
+    const [own, others] = [core, other].map((each) => this.#world.origins.get(each)?.validator.namespace);
     const last = core.drops.findLast(({ connection }) => connection.other.key === other.key);
     if (last && this.#world.time.monotonic() - last.at < (own === others ? deadPause.own : deadPause.foreign))
       return false;

@@ -1,9 +1,8 @@
-import type { CoreModel } from "../../../testkit/core/fake/CoreModel.ts";
-import type { FakeConnection } from "../../../testkit/core/fake/CoreNetwork.ts";
+import type { CoreModel, FakeConnection } from "../../../testkit/core/fake/CoreModel.ts";
 import { outboundOf } from "./CoreLook.ts";
 import type { SimulatedAgent } from "./SimulatedAgent.ts";
 import type { ValidatorPod } from "./Validator.ts";
-import type { Simulation } from "./Simulation.ts";
+import type { RuleContext } from "./RuleContext.ts";
 
 /** Milliseconds after a drop within which an undisturbed agent offers the peer again, and undoes a drop that did harm. */
 const followsUpWithin = 20_000;
@@ -34,10 +33,10 @@ function isConnected(core: CoreModel, peer: CoreModel): boolean {
 
 /** Invariants for the outside peers that agents drop to make room: which, and what must follow. */
 export class DroppedPeerRules {
-  readonly #world: Simulation;
+  readonly #world: RuleContext;
   readonly #dropped = new WeakMap<SimulatedAgent, DroppedPeer[]>();
 
-  constructor(world: Simulation) {
+  constructor(world: RuleContext) {
     this.#world = world;
   }
 

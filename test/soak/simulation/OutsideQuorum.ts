@@ -6,7 +6,7 @@ import type { SeededRandom } from "../../../testkit/time/SeededRandom.ts";
 import { usualNetwork } from "./SimulatedNetwork.ts";
 import type { TwinNetwork } from "./TwinNetwork.ts";
 import { keyOf, type Validator, validatorNames } from "./Validator.ts";
-import type { Fault } from "./Simulation.ts";
+import type { Fault } from "./Fault.ts";
 
 /** The namespace whose validators need the one outside. Those of the other namespace have a quorum of their own. */
 const home = "east";

@@ -2,18 +2,18 @@ import type { CoreModel } from "../../../testkit/core/fake/CoreModel.ts";
 import { effectiveLimit, outboundOf } from "./CoreLook.ts";
 import type { SimulatedAgent } from "./SimulatedAgent.ts";
 import type { ValidatorPod } from "./Validator.ts";
-import type { Simulation } from "./Simulation.ts";
+import type { RuleContext } from "./RuleContext.ts";
 
 /** Milliseconds for which a Core may lack the quorum that it would have alone: an agent at rest looks every 30 s. */
 const longestBehind = 45_000;
 
 /** The promise that a validator which reaches its quorum without agents also does with them. */
 export class QuorumRules {
-  readonly #world: Simulation;
+  readonly #world: RuleContext;
   /** Since when a Core has lacked the quorum that its twin has. */
   readonly #behindSince = new WeakMap<SimulatedAgent, number>();
 
-  constructor(world: Simulation) {
+  constructor(world: RuleContext) {
     this.#world = world;
   }
 
@@ -60,12 +60,12 @@ export class QuorumRules {
    * watchers, so its own agent takes that for Core's choice of an outside peer.
    */
   #hasOnlyWatchers(core: CoreModel): boolean {
-    const { cluster, dropRules } = this.#world;
+    const { cluster, origins } = this.#world;
     const connections = cluster.network.connectionsOf(core);
     const peers = outboundOf(connections).map(({ other }) => other);
     return (
       peers.length >= effectiveLimit(core.outboundSlots, connections) &&
-      !peers.some((peer) => dropRules.isValidator(peer)) &&
+      !peers.some((peer) => origins.isValidator(peer)) &&
       cluster.running().some(({ pod, validator }) => validator.watches && peers.includes(pod.core))
     );
   }

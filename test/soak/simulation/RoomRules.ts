@@ -1,17 +1,16 @@
-import type { CoreModel } from "../../../testkit/core/fake/CoreModel.ts";
-import type { FakeConnection } from "../../../testkit/core/fake/CoreNetwork.ts";
+import type { CoreModel, FakeConnection } from "../../../testkit/core/fake/CoreModel.ts";
 import { effectiveLimit, outboundOf } from "./CoreLook.ts";
 import type { SimulatedAgent } from "./SimulatedAgent.ts";
 import type { ValidatorPod } from "./Validator.ts";
-import type { Simulation } from "./Simulation.ts";
+import type { RuleContext } from "./RuleContext.ts";
 
 /** Invariants for the room that Core needs to dial its own way to its quorum. */
 export class RoomRules {
-  readonly #world: Simulation;
+  readonly #world: RuleContext;
   /** By Core: when its agents asked for each listed address. */
   readonly #asked = new WeakMap<CoreModel, Map<string, number[]>>();
 
-  constructor(world: Simulation) {
+  constructor(world: RuleContext) {
     this.#world = world;
   }
 
@@ -54,7 +53,7 @@ export class RoomRules {
       return "while Core has room to dial";
     const connected = new Set(
       [core, ...look.connections.map(({ other }) => other)]
-        .filter((each) => this.#world.dropRules.isValidator(each))
+        .filter((each) => this.#world.origins.isValidator(each))
         .map(({ key }) => key),
     );
     const isComplete =
@@ -66,9 +65,9 @@ export class RoomRules {
 
   /** True if the members that the list may ever show are too few for Core's quorum set. */
   #needsUnlisted(core: CoreModel): boolean {
-    const { dropRules, peering } = this.#world;
+    const { origins, peering } = this.#world;
     const { keys, members, threshold } = core.options.network.quorumSetOf(core);
-    const unlisted = [...members].filter((each) => !dropRules.isValidator(each) && !peering.isStatic(each));
+    const unlisted = [...members].filter((each) => !origins.isValidator(each) && !peering.isStatic(each));
     // The common set follows the fleet, unlike a real one. It counts only while it is as the agent read it.
     const read = this.#world.cluster.running().find(({ pod }) => pod.core === core)?.pod.agent?.quorumSet;
     const isAsRead =

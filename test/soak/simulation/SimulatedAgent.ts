@@ -8,8 +8,9 @@ import { type CoreLook, lookAt } from "./CoreLook.ts";
 import { FaultyCore, promptCore } from "./FaultyCore.ts";
 import type { SeededRandom } from "../../../testkit/time/SeededRandom.ts";
 import type { SimulatedProcess } from "./SimulatedProcess.ts";
-import { Mount, type Validator, type ValidatorPod } from "./Validator.ts";
+import { Mount } from "./Mount.ts";
 import { createAgent } from "../../../testkit/programs/createAgent.ts";
+import type { PodState } from "./PodState.ts";
 
 const ignore = (): void => undefined;
 
@@ -40,8 +41,8 @@ const metrics = {
 export interface SimulatedAgentOptions {
   readonly process: SimulatedProcess;
   readonly random: SeededRandom;
-  readonly validator: Validator;
-  readonly pod: ValidatorPod;
+  readonly validator: { readonly namespace: string; readonly name: string; readonly watches: boolean };
+  readonly pod: PodState;
   readonly source: AgentSettings["discoverySource"];
   readonly staticPeers?: AgentSettings["staticPeers"];
   readonly probe: PeerProbe;

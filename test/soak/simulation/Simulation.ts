@@ -4,6 +4,7 @@ import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
 import { defaultQuorum, majority } from "../../../testkit/core/fake/Consensus.ts";
 import type { CoreModel } from "../../../testkit/core/fake/CoreModel.ts";
 import { ModelProbe } from "../../../testkit/core/fake/ModelProbe.ts";
+import { CoreOrigins } from "./CoreOrigins.ts";
 import { CoreRules } from "./CoreRules.ts";
 import { DroppedPeerRules } from "./DroppedPeerRules.ts";
 import { DropRules } from "./DropRules.ts";
@@ -23,19 +24,10 @@ import { SimulatedWebhook } from "./SimulatedWebhook.ts";
 import { SourceRules } from "./SourceRules.ts";
 import { Trace } from "./Trace.ts";
 import { addressOf, truthEntry } from "./Truth.ts";
-import { swapMount, type Validator, validatorNames, type ValidatorPod } from "./Validator.ts";
+import { type Validator, validatorNames, type ValidatorPod } from "./Validator.ts";
 import { AuditedApi } from "./WriteAudit.ts";
-
-/** A fault to inject. Lasting faults have an `end`. */
-export interface Fault {
-  readonly what: string;
-  /** Maximum duration in milliseconds, if it differs from the default. */
-  readonly longest?: number;
-  /** For a fault with delayed effects: the minimum milliseconds for which faults continue after it begins. */
-  readonly needs?: number;
-  readonly begin: () => void | Promise<void>;
-  readonly end?: () => void | Promise<void>;
-}
+import type { Fault } from "./Fault.ts";
+import { swapMount } from "./Mount.ts";
 
 const hour = 3_600_000;
 
@@ -77,9 +69,10 @@ export class Simulation {
   readonly cluster: SimulatedCluster;
   readonly rules: Rules;
   readonly sourceRules: SourceRules;
-  readonly dropRules = new DropRules(this);
+  readonly origins = new CoreOrigins();
   readonly droppedPeerRules = new DroppedPeerRules(this);
   readonly roomRules = new RoomRules(this);
+  readonly dropRules: DropRules = new DropRules(this, this.droppedPeerRules, this.roomRules);
   readonly quorumRules = new QuorumRules(this);
   readonly peering: Peering;
   readonly source: "auto" | "endpointslices";
@@ -293,7 +286,7 @@ export class Simulation {
     const { address } = pod.core;
     pod.dropPeers = this.peering.drawDropPeers();
     if (this.peering.outside?.tellsSlots === true) pod.maxDialedPeers = pod.core.outboundSlots;
-    this.dropRules.started(validator, pod);
+    this.origins.add(pod.core, { validator, since: this.time.monotonic() });
     this.#cores.set(address, pod.core);
     this.#addresses.set(key, (this.#addresses.get(key) ?? new Set()).add(address));
     this.time.after(this.random.integer(0, 3_000), () => this.startAgent(validator, pod));
@@ -341,7 +334,7 @@ export class Simulation {
     this.trace.add(agent.process.name, `dials ${address}`);
     const other = this.#cores.get(address);
     const isListed =
-      other !== undefined && (this.dropRules.isValidator(other) || this.peering.isStatic(other));
+      other !== undefined && (this.origins.isValidator(other) || this.peering.isStatic(other));
     if (isListed) this.roomRules.dialing(agent, pod, address);
     else if (this.droppedPeerRules.dialing(agent, pod, address)) return;
     this.#coreRules.connecting(agent.process.name, pod.core, own, address, fresh);

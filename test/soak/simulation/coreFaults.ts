@@ -1,7 +1,8 @@
 import type { CoreFault, CoreModel } from "../../../testkit/core/fake/CoreModel.ts";
 import { promptCore } from "./FaultyCore.ts";
 import type { ValidatorPod } from "./Validator.ts";
-import { type Fault, faultOfPod, type Simulation } from "./Simulation.ts";
+import { faultOfPod, type Simulation } from "./Simulation.ts";
+import type { Fault } from "./Fault.ts";
 
 const answers: readonly CoreFault[] = [
   "html",

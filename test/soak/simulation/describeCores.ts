@@ -1,5 +1,4 @@
-import type { CoreModel } from "../../../testkit/core/fake/CoreModel.ts";
-import type { FakeConnection } from "../../../testkit/core/fake/CoreNetwork.ts";
+import type { CoreModel, FakeConnection } from "../../../testkit/core/fake/CoreModel.ts";
 import { isInQuorumSet } from "./isInQuorumSet.ts";
 import type { ValidatorPod } from "./Validator.ts";
 import type { Simulation } from "./Simulation.ts";

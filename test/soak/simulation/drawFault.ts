@@ -2,7 +2,8 @@ import { coreFaults } from "./coreFaults.ts";
 import { processFaults } from "./processFaults.ts";
 import { storedFaults } from "./storedFaults.ts";
 import { validatorChanges } from "./validatorChanges.ts";
-import type { Fault, Simulation } from "./Simulation.ts";
+import type { Simulation } from "./Simulation.ts";
+import type { Fault } from "./Fault.ts";
 
 type Draw = (world: Simulation) => Fault | undefined;
 

@@ -2,7 +2,8 @@ import type { SimulatedProcess } from "./SimulatedProcess.ts";
 import { storedFaults } from "./storedFaults.ts";
 import { validatorChanges } from "./validatorChanges.ts";
 import { drawFoulWeather, fairWeather, type Weather } from "../../../testkit/api/Weather.ts";
-import { type Fault, faultOfPod, type Simulation } from "./Simulation.ts";
+import { faultOfPod, type Simulation } from "./Simulation.ts";
+import type { Fault } from "./Fault.ts";
 
 const hour = 3_600_000;
 

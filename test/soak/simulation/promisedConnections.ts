@@ -1,5 +1,4 @@
-import type { CoreModel } from "../../../testkit/core/fake/CoreModel.ts";
-import type { FakeConnection } from "../../../testkit/core/fake/CoreNetwork.ts";
+import type { CoreModel, FakeConnection } from "../../../testkit/core/fake/CoreModel.ts";
 import { reservedSlots } from "./DropRules.ts";
 import { isInQuorumSet } from "./isInQuorumSet.ts";
 import type { ValidatorPod } from "./Validator.ts";
@@ -34,16 +33,16 @@ function joinedLater({ cluster }: Simulation, { agent, core }: ValidatorPod, oth
 
 /** Other namespaces get one slot by a drop, and a Core without its quorum keeps its slots for members. */
 function mustWait(
-  { cluster, dropRules }: Simulation,
+  { cluster, dropRules, origins }: Simulation,
   { agent, core }: ValidatorPod,
   other: CoreModel,
 ): boolean {
   if (!cluster.network.hearsQuorum(core) && !isInQuorumSet(core, other)) return true;
-  if (!dropRules.isForeign(core, other)) return false;
+  if (!origins.isForeign(core, other)) return false;
   return (
     (agent !== undefined && dropRules.madeForeignRoom(agent, core)) ||
     taken(core, "outbound").some(
-      (each) => dropRules.isValidator(each.other) && dropRules.isForeign(core, each.other),
+      (each) => origins.isValidator(each.other) && origins.isForeign(core, each.other),
     )
   );
 }
@@ -56,15 +55,15 @@ function mayBeSpared(core: CoreModel, { other }: FakeConnection): boolean {
 
 /** True if the pod's agent may drop a public peer for `other`, and that would help. */
 function mayMakeRoom(world: Simulation, pod: ValidatorPod, other: CoreModel): boolean {
-  const { dropRules, peering } = world;
+  const { dropRules, origins, peering } = world;
   const { agent, core, dropPeers } = pod;
   if (dropPeers !== "auto" || core.options.preferredOnly === true) return false;
-  if (!dropRules.isValidator(other) || !dropRules.isEntitled(core, other)) return false;
+  if (!origins.isValidator(other) || !origins.isEntitled(core, other)) return false;
   if (joinedLater(world, pod, other) || mustWait(world, pod, other)) return false;
   // A simulated quorum set may be empty. No real one is, so the agent takes that for a failure to read it.
   if (core.options.network.quorumSetOf(core).keys.length === 0) return false;
   const others = taken(core, "outbound").filter(
-    (each) => !dropRules.isValidator(each.other) && !peering.isStatic(each.other),
+    (each) => !origins.isValidator(each.other) && !peering.isStatic(each.other),
   );
   const returned = agent ? world.droppedPeerRules.returned(agent, core) : [];
   const droppable = others.filter(
@@ -84,10 +83,10 @@ function mayMakeRoom(world: Simulation, pod: ValidatorPod, other: CoreModel): bo
  * that it read has a member that the list does not show, or too few members for its threshold.
  */
 export function leavesRoom(
-  { cluster, dropRules, peering }: Simulation,
+  { cluster, origins, peering }: Simulation,
   { agent, core }: ValidatorPod,
 ): boolean {
-  const isListed = (each: CoreModel): boolean => dropRules.isValidator(each) || peering.isStatic(each);
+  const isListed = (each: CoreModel): boolean => origins.isValidator(each) || peering.isStatic(each);
   const running = [...cluster.running().map(({ pod }) => pod.core), ...peering.publicPeers.cores];
   const listed = new Set(
     running.filter((each) => isListed(each) && each.passphrase === core.passphrase).map(({ key }) => key),
@@ -100,7 +99,7 @@ export function leavesRoom(
 }
 
 function mayDial(world: Simulation, pod: ValidatorPod, other: CoreModel): boolean {
-  const isListed = world.dropRules.isValidator(other) || world.peering.isStatic(other);
+  const isListed = world.origins.isValidator(other) || world.peering.isStatic(other);
   if (!world.peering.isCrowded(pod.core)) return isListed;
   return (
     isListed &&

@@ -5,7 +5,8 @@ import type { StoredList } from "./Rules.ts";
 import { peersObjects } from "../../../testkit/api/peersObjects.ts";
 import { validatorChanges } from "./validatorChanges.ts";
 import { fairWeather, type Weather } from "../../../testkit/api/Weather.ts";
-import type { Fault, Simulation } from "./Simulation.ts";
+import type { Simulation } from "./Simulation.ts";
+import type { Fault } from "./Fault.ts";
 
 type Texts = Readonly<Record<string, string | null>>;
 

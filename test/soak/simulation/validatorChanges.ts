@@ -1,5 +1,6 @@
 import type { Validator } from "./Validator.ts";
-import type { Fault, Simulation } from "./Simulation.ts";
+import type { Simulation } from "./Simulation.ts";
+import type { Fault } from "./Fault.ts";
 
 /** Milliseconds that a pod's successor takes to start. */
 const slowestStart = 10_000;

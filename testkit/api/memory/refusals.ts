@@ -1,7 +1,10 @@
 import { ApiError } from "../../../lib/kube/ApiError.ts";
-import type { ResourceType } from "./resourceTypes.ts";
 
-type Named = Pick<ResourceType, "apiVersion" | "plural">;
+/** A resource, as messages name it. */
+interface Named {
+  readonly apiVersion: string;
+  readonly plural: string;
+}
 
 function qualified({ apiVersion, plural }: Named): string {
   const group = apiVersion.includes("/") ? `.${apiVersion.split("/")[0]}` : "";

@@ -1,7 +1,5 @@
 import type { Clock } from "../../../lib/runtime/Clock.ts";
-import { answerCommand, type FakeAnswer } from "./answerCommand.ts";
 import { CoreDatabase } from "./CoreDatabase.ts";
-import type { CoreNetwork, FakeConnection } from "./CoreNetwork.ts";
 import { type CoreTraits, coreTraits, type CoreVersion } from "./CoreVersion.ts";
 import { Tracking } from "./Tracking.ts";
 
@@ -17,6 +15,60 @@ export type CoreFault =
   | "huge"
   | "reset"
   | "hang";
+
+/** An authenticated peer. */
+export interface FakeConnection {
+  readonly other: CoreModel;
+  /** `ip:port`, as `/peers` shows it. */
+  readonly address: string;
+  readonly direction: "inbound" | "outbound";
+  /** Milliseconds of the clock's monotonic(). */
+  readonly begunAt: number;
+  readonly authenticatedAt: number;
+  /** The peer vanished, and Core has not noticed. `/peers` does not show this. */
+  readonly dead: boolean;
+}
+
+/** A connection whose handshake has not ended. */
+export interface PendingConnection {
+  /** `ip:port`; `ip:0` for a caller before its HELLO. */
+  readonly address: string;
+  readonly direction: "inbound" | "outbound";
+  readonly begunAt: number;
+}
+
+/** The flooded messages that a peer brought: those that were new to Core, and the others. */
+export interface FloodCounts {
+  readonly unique: number;
+  readonly duplicate: number;
+}
+
+/** A flat quorum set. Cores with equal sets share one object. */
+export interface QuorumSet {
+  readonly threshold: number;
+  /** The keys of its members, whether they exist or not. */
+  readonly keys: readonly string[];
+  /** The members that exist, running or not. */
+  readonly members: ReadonlySet<CoreModel>;
+}
+
+/** What a CoreModel needs of the network that it belongs to. */
+export interface CoreNetwork {
+  add(core: CoreModel): void;
+  started(core: CoreModel): void;
+  stopped(core: CoreModel): void;
+  /** Runs everything that is due by now. */
+  settle(): void;
+  /** Dials, as `/connect` does. There is no result: see connectionsOf. */
+  connect(core: CoreModel, address: string): void;
+  connectionsOf(core: CoreModel): readonly FakeConnection[];
+  pendingOf(core: CoreModel): readonly PendingConnection[];
+  /** What each authenticated peer has brought since it connected. */
+  floodOf(core: CoreModel): ReadonlyMap<CoreModel, FloodCounts>;
+  quorumSetOf(core: CoreModel): QuorumSet;
+  /** Ends one connection. */
+  disconnect(core: CoreModel, other: CoreModel): void;
+}
 
 export interface CoreModelOptions {
   readonly clock: Clock;
@@ -99,7 +151,7 @@ const targetPeerConnections = 8;
 
 const maxAdditionalPeerConnections = 64;
 
-/** A Core without a socket. Its network and the time determine its state and responses. It records all requests. */
+/** A Core without a socket. Its network and the time determine its state, and `answerRequest` its responses. */
 export class CoreModel {
   readonly options: CoreModelOptions;
   readonly traits: CoreTraits;
@@ -218,21 +270,15 @@ export class CoreModel {
     return fault === undefined && options.standalone !== true && script.state !== "Booting";
   }
 
-  answer(method: string, target: string): FakeAnswer {
-    const request = this.#request(method, target);
-    const { answer, complaint } = answerCommand(this, target);
-    this.requests.push(complaint === undefined ? request : { ...request, complaint });
-    return answer;
-  }
-
   /** Records a request whose response was not rendered as text. */
   note(method: string, target: string): RecordedRequest {
-    const request = this.#request(method, target);
+    const request = this.describeRequest(method, target);
     this.requests.push(request);
     return request;
   }
 
-  #request(method: string, target: string): RecordedRequest {
+  /** The record of a request that arrives now. */
+  describeRequest(method: string, target: string): RecordedRequest {
     const { state, ledger, ledgerAgeSeconds, authenticatedPeers, passphrase } = this;
     const at = this.options.clock.monotonic();
     return { at, method, target, state, ledger, ledgerAgeSeconds, authenticatedPeers, passphrase };

@@ -1,5 +1,5 @@
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
-import type { FakeAnswer } from "./answerCommand.ts";
+import { answerRequest, type FakeAnswer } from "./answerRequest.ts";
 import { CoreModel, type CoreModelOptions } from "./CoreModel.ts";
 
 export interface FakeCoreOptions extends CoreModelOptions {
@@ -98,7 +98,7 @@ export class FakeCore {
   }
 
   async #answer(socket: Socket, method: string, target: string): Promise<void> {
-    const answer = this.model.answer(method, target);
+    const answer = answerRequest(this.model, method, target);
     if (answer.kind === "hang") {
       await new Promise<void>((resolve) => this.#hanging.add(resolve));
       socket.destroy();

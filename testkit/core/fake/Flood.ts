@@ -1,5 +1,4 @@
-import type { CoreModel } from "./CoreModel.ts";
-import type { FloodCounts } from "./CoreNetwork.ts";
+import type { CoreModel, FloodCounts } from "./CoreModel.ts";
 import type { Link, Links } from "./Links.ts";
 import type { QuorumSets } from "./QuorumSets.ts";
 

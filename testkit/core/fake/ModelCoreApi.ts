@@ -21,6 +21,7 @@ import { readRefusedOutbound, refusedOutboundMeter } from "../../../agent/core/r
 import type { CoreInfo } from "../../../lib/contract/status/AgentStatus.ts";
 import type { CoreModel, RecordedRequest } from "./CoreModel.ts";
 import { quorumSetOf } from "./renderAnswers.ts";
+import { answerRequest } from "./answerRequest.ts";
 
 /** Builds the agent's view of `/info` without rendering and parsing text. */
 function infoOf(core: CoreModel, asked: RecordedRequest): CoreInfo {
@@ -130,7 +131,7 @@ export class ModelCoreApi implements CoreApi {
 
   #ask<T>(target: string, read: (answer: CoreAnswer) => CoreResult<T>): CoreResult<T> {
     if (!this.#core.running) return coreFailure("refused", "ECONNREFUSED");
-    const answer = this.#core.answer("GET", target);
+    const answer = answerRequest(this.#core, "GET", target);
     if (answer.kind === "answer") return read(answer);
     if (answer.kind === "hang") return coreFailure("timeout", "no answer within 5000 ms");
     return answer.kind === "huge"

@@ -1,13 +1,4 @@
-import type { CoreModel } from "./CoreModel.ts";
-
-/** A flat quorum set. Cores with equal sets share one object. */
-export interface QuorumSet {
-  readonly threshold: number;
-  /** The keys of its members, whether they exist or not. */
-  readonly keys: readonly string[];
-  /** The members that exist, running or not. */
-  readonly members: ReadonlySet<CoreModel>;
-}
+import type { CoreModel, QuorumSet } from "./CoreModel.ts";
 
 /** The quorum sets of a network's Cores. It holds until a Core is added or removed. */
 export class QuorumSets {

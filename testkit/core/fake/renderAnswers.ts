@@ -1,5 +1,4 @@
-import type { CoreModel } from "./CoreModel.ts";
-import type { FakeConnection, FloodCounts, PendingConnection } from "./CoreNetwork.ts";
+import type { CoreModel, FakeConnection, FloodCounts, PendingConnection } from "./CoreModel.ts";
 import { Rendered, renderStyled } from "./renderStyled.ts";
 
 /** Keeps each owner's last text. Most answers of a Core repeat the previous one, and simulations ask often. */

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { ModelCores } from "../../../../testkit/core/fake/ModelCores.ts";
 import { readRecording } from "../../../../testkit/core/fake/Recording.ts";
+import { answerRequest } from "../../../../testkit/core/fake/answerRequest.ts";
 
 const dead = "203.0.113.9:11625";
 const none: readonly string[] = [];
@@ -196,7 +197,7 @@ describe("troubles of the fake network", () => {
     scene.network.disconnect(a, b);
     assert.deepEqual(scene.peersOf(b), none);
     assert.ok((await scene.until(() => scene.peersOf(b).length === 1)) <= 6);
-    a.answer("GET", "/droppeer?node=c2&ban=1");
+    answerRequest(a, "GET", "/droppeer?node=c2&ban=1");
     await scene.clock.advance(60_000);
     assert.deepEqual(scene.peersOf(b), none);
   });

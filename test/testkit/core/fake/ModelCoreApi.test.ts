@@ -5,6 +5,7 @@ import { readPeers } from "../../../../agent/core/readPeers.ts";
 import type { CoreModel } from "../../../../testkit/core/fake/CoreModel.ts";
 import { ModelCoreApi } from "../../../../testkit/core/fake/ModelCoreApi.ts";
 import { ModelCores } from "../../../../testkit/core/fake/ModelCores.ts";
+import { answerRequest } from "../../../../testkit/core/fake/answerRequest.ts";
 
 const { signal } = new AbortController();
 
@@ -14,7 +15,7 @@ function readText<T>(
   target: string,
   read: (answer: { status: number; body: string }) => T,
 ): T {
-  const answer = core.answer("GET", target);
+  const answer = answerRequest(core, "GET", target);
   assert.ok(answer.kind === "answer");
   return read(answer);
 }
@@ -52,6 +53,6 @@ it("records the same of a request, whichever way it is answered", async () => {
   const scene = new ModelCores({ quorum: 2 });
   const [a] = await scene.startPair();
   await new ModelCoreApi(a).info(signal);
-  a.answer("GET", "/info");
+  answerRequest(a, "GET", "/info");
   assert.deepEqual(a.requests[0], a.requests[1]);
 });

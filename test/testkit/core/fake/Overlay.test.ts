@@ -3,6 +3,7 @@ import { describe, it } from "node:test";
 import type { CoreModelOptions } from "../../../../testkit/core/fake/CoreModel.ts";
 import { ModelCores } from "../../../../testkit/core/fake/ModelCores.ts";
 import { PublicPeers } from "../../../../testkit/core/fake/PublicPeers.ts";
+import { answerRequest } from "../../../../testkit/core/fake/answerRequest.ts";
 
 /** A Core c1 whose outbound slots are full of public peers, and a Core c2 that it does not know. */
 async function startCrowded(differing: Partial<CoreModelOptions> = {}, quorum = 0) {
@@ -34,7 +35,7 @@ describe("a fake Core among public peers", () => {
     network.connect(a, b.address);
     await clock.advance(100);
     assert.ok(!outbound().includes("c2"));
-    a.answer("GET", `/droppeer?node=${outbound()[0]}`);
+    answerRequest(a, "GET", `/droppeer?node=${outbound()[0]}`);
     network.connect(a, b.address);
     await clock.advance(100);
     assert.ok(outbound().includes("c2"));
@@ -126,7 +127,7 @@ describe("a fake Core whose peer vanished", () => {
 
   it("takes the peer at once after /droppeer", async () => {
     const { a, b, scene } = await startReturned();
-    a.answer("GET", "/droppeer?node=c2");
+    answerRequest(a, "GET", "/droppeer?node=c2");
     scene.network.connect(a, b.address);
     await scene.clock.advance(100);
     assert.deepEqual([scene.peersOf(b), a.drops[0]?.connection.dead], [["c1"], true]);

@@ -2,11 +2,12 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import type { CoreModel } from "../../../../testkit/core/fake/CoreModel.ts";
 import { ModelCores } from "../../../../testkit/core/fake/ModelCores.ts";
+import { answerRequest } from "../../../../testkit/core/fake/answerRequest.ts";
 
 const only = (...members: string[]) => ({ quorumSet: { threshold: members.length, members } });
 
 function ask(core: CoreModel, target: string) {
-  const answer = core.answer("GET", target);
+  const answer = answerRequest(core, "GET", target);
   assert.ok(answer.kind === "answer");
   return JSON.parse(answer.body);
 }

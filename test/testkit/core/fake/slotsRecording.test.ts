@@ -3,6 +3,7 @@ import { it } from "node:test";
 import type { CoreModel } from "../../../../testkit/core/fake/CoreModel.ts";
 import { ModelCores } from "../../../../testkit/core/fake/ModelCores.ts";
 import { PublicPeers } from "../../../../testkit/core/fake/PublicPeers.ts";
+import { answerRequest } from "../../../../testkit/core/fake/answerRequest.ts";
 import recording from "../../../../testkit/core/fake/recordings/stellar-core-27.1.0-slots.json" with { type: "json" };
 
 type Keys = typeof recording.observed;
@@ -51,7 +52,7 @@ it("the fake Core answers as a real one did with full slots, after a drop, and b
         .slice("GET ".length)
         .replace(observed.other, other.key)
         .replace(observed.victim, victim);
-      const answer = core.answer("GET", target);
+      const answer = answerRequest(core, "GET", target);
       const fake = "body" in answer ? answer.body : answer.kind;
       assert.deepEqual(gist(fake, keys, fakeAddresses), gist(body, observed, realAddresses), id);
     }

@@ -181,7 +181,7 @@ function isReload(path: string, query: URLSearchParams): boolean {
 }
 
 /** Returns the Core's response to a path and query, and any complaint that it would log. */
-export function answerCommand(core: CoreModel, target: string): Outcome {
+function answerCommand(core: CoreModel, target: string): Outcome {
   if (core.fault) return { answer: faults[core.fault] };
   const at = target.indexOf("?");
   const path = at < 0 ? target : target.slice(0, at);
@@ -191,4 +191,12 @@ export function answerCommand(core: CoreModel, target: string): Outcome {
   if (!command) return { answer: page(404, welcome) };
   if (core.traits.refusesWhileBooting && core.script.state === "Booting") return { answer: booting };
   return command(core, query);
+}
+
+/** Returns the Core's response, and records the request in the Core. */
+export function answerRequest(core: CoreModel, method: string, target: string): FakeAnswer {
+  const request = core.describeRequest(method, target);
+  const { answer, complaint } = answerCommand(core, target);
+  core.requests.push(complaint === undefined ? request : { ...request, complaint });
+  return answer;
 }
