@@ -3,6 +3,7 @@ import { cp, mkdtemp, readFile, rm, symlink, writeFile } from "node:fs/promises"
 import { availableParallelism, tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
+import { findStale } from "./findStale.ts";
 import { findWitness, type Witness } from "./findWitness.ts";
 import { type Mutant, mutants } from "./mutants.ts";
 
@@ -11,7 +12,8 @@ import { type Mutant, mutants } from "./mutants.ts";
 const help = `npm run mutants -- [--seeds N] [--only TEXT] [--help]
 
 Puts each bug into a copy of the product, one copy for each processor, and runs the simulation until it notices.
-A seed counts only if it passes without the bug.
+A seed counts only if it passes without the bug. A bug whose text is no longer in the source is stale: it is
+reported first and left out. The exit code is 1 if a bug is stale or survives.
 
   --seeds N    how many worlds each bug may survive (2000)
   --only TEXT  only those whose name has this text
@@ -19,15 +21,7 @@ A seed counts only if it passes without the bug.
 
 const root = join(import.meta.dirname, "../../..");
 
-const copied = [
-  "agent",
-  "lib",
-  "webhook",
-  "test/agent/discover",
-  "testkit",
-  "test/soak/simulation",
-  "package.json",
-];
+const copied = ["agent", "lib", "webhook", "testkit", "test/soak/simulation", "package.json"];
 
 /** The first failed seed in the simulation's output, and its first violation. */
 const failure = /^seed (\d+):\n {2}(.*)$/m;
@@ -70,7 +64,6 @@ async function outputOf(directory: string, first: number, seeds: number): Promis
 async function hunt(directory: string, mutant: Mutant, seeds: number): Promise<string | undefined> {
   const file = join(directory, mutant.file);
   const sound = await readFile(file, "utf8");
-  if (sound.split(mutant.find).length !== 2) throw new Error(`${mutant.name}: its place is not there once`);
   const broken = sound.replace(mutant.find, () => mutant.replace);
   const outputWith = async (source: string, first: number, count: number): Promise<string> => {
     await writeFile(file, source);
@@ -108,7 +101,14 @@ async function main(): Promise<number> {
     return 0;
   }
   const chosen = mutants.filter(({ name }) => name.includes(values.only ?? ""));
-  const waiting = [...chosen];
+  if (chosen.length === 0) {
+    console.error(`no bug has "${values.only}" in its name`);
+    return 2;
+  }
+  const stale = findStale(root, chosen);
+  for (const [{ name }, reason] of stale) console.error(`STALE: ${name}: ${reason}`);
+  if (stale.size > 0) console.error("Update them in test/soak/mutants/mutants.ts.\n");
+  const waiting = chosen.filter((mutant) => !stale.has(mutant));
   let survivors = 0;
   console.log("| bug | seed that showed it | what was seen first |\n| --- | --- | --- |");
   // One mutant on each processor: most are noticed before a process has warmed up.
@@ -120,10 +120,11 @@ async function main(): Promise<number> {
     }
   };
   await Promise.all(
-    Array.from({ length: Math.min(chosen.length, availableParallelism()) }, () => withCopy(work)),
+    Array.from({ length: Math.min(waiting.length, availableParallelism()) }, () => withCopy(work)),
   );
-  console.log(`\n${chosen.length - survivors} of ${chosen.length} noticed`);
-  return survivors === 0 ? 0 : 1;
+  const noticed = chosen.length - stale.size - survivors;
+  console.log(`\n${noticed} of ${chosen.length} noticed${stale.size > 0 ? `, ${stale.size} stale` : ""}`);
+  return noticed === chosen.length ? 0 : 1;
 }
 
 process.exitCode = await main();
