@@ -134,7 +134,9 @@ describe("the chart's static peers", () => {
     });
 
   it("join a variable that a person or an earlier release wrote, and remove nothing from it", async (t) => {
-    const { after, api } = await start(t, (api) => api.server.put(chart(first)), { staticPeersFromChart: false });
+    const { after, api } = await start(t, (api) => api.server.put(chart(first)), {
+      staticPeersFromChart: false,
+    });
     assert.deepEqual(await after(1_000), [first, variable]);
     api.server.put(chart(variable));
     assert.deepEqual(await after(1_000), [variable]);

@@ -60,7 +60,8 @@ class Scene {
     const observed = { ...emptyCluster, namespaces, bare: this.pods, services: [...this.#services.values()] };
     if (this.provisions)
       for (const { object } of planServices(observed, provisionSettings)) this.#put(object);
-    for (const service of this.#services.values()) this.api.server.put(...slicesOfService(service, this.pods));
+    for (const service of this.#services.values())
+      this.api.server.put(...slicesOfService(service, this.pods));
     await this.clock.advance(1_000);
     return this.running.discovery
       .current()

@@ -1,4 +1,9 @@
-import { type CoreModel, type FakeConnection, type PendingConnection, wasHealthy } from "../../../testkit/core/fake/CoreModel.ts";
+import {
+  type CoreModel,
+  type FakeConnection,
+  type PendingConnection,
+  wasHealthy,
+} from "../../../testkit/core/fake/CoreModel.ts";
 import type { Rules } from "./Rules.ts";
 import type { Truth } from "./Truth.ts";
 

@@ -121,7 +121,9 @@ export class DropRules {
       rules.violated(`${what}, which is not in its quorum set, while Core searches for its quorum`);
     if (
       origins.isForeign(core, wanted) &&
-      attempts.some((each) => origins.isForeign(core, each.wanted) && each.at > time.monotonic() - foreignPause)
+      attempts.some(
+        (each) => origins.isForeign(core, each.wanted) && each.at > time.monotonic() - foreignPause,
+      )
     )
       rules.violated(`${what}, its second drop for another namespace`);
     const inVain = attempts.filter(

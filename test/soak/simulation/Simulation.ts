@@ -113,7 +113,9 @@ export class Simulation {
     this.cluster.staticEntries = this.peering.staticPeers.map(truthEntry);
     for (const core of this.peering.publicPeers.cores)
       if (this.peering.isStatic(core)) this.#cores.set(core.address, core);
-    this.rules = new Rules(this.cluster.truth, this.trace, this.cluster.namespaces, () => this.time.monotonic());
+    this.rules = new Rules(this.cluster.truth, this.trace, this.cluster.namespaces, () =>
+      this.time.monotonic(),
+    );
     this.sourceRules = new SourceRules(this.rules, () => this.time.monotonic());
     this.#coreRules = new CoreRules({ rules: this.rules, truth: this.cluster.truth, cores: this.#cores });
   }
@@ -333,8 +335,7 @@ export class Simulation {
     const fresh = ageSeconds !== null && ageSeconds < 50 && agent.process.syncedAt < decided;
     this.trace.add(agent.process.name, `dials ${address}`);
     const other = this.#cores.get(address);
-    const isListed =
-      other !== undefined && (this.origins.isValidator(other) || this.peering.isStatic(other));
+    const isListed = other !== undefined && (this.origins.isValidator(other) || this.peering.isStatic(other));
     if (isListed) this.roomRules.dialing(agent, pod, address);
     else if (this.droppedPeerRules.dialing(agent, pod, address)) return;
     this.#coreRules.connecting(agent.process.name, pod.core, own, address, fresh);

@@ -3,7 +3,13 @@ import type { Lease } from "../../../lib/kube/election/Lease.ts";
 import type { ConfigMap } from "../../../lib/kube/KubeObject.ts";
 import type { CoreModel } from "../../../testkit/core/fake/CoreModel.ts";
 import { peersObjects } from "../../../testkit/api/peersObjects.ts";
-import { hasOutdatedVerdict, lastConnectedAt, misnamedEntries, missingConnections, openPeers } from "./findUnsettled.ts";
+import {
+  hasOutdatedVerdict,
+  lastConnectedAt,
+  misnamedEntries,
+  missingConnections,
+  openPeers,
+} from "./findUnsettled.ts";
 import { readList } from "./readList.ts";
 import { protection } from "./storedFaults.ts";
 import type { ValidatorPod } from "./Validator.ts";
@@ -128,7 +134,9 @@ async function awaitNextChecks(world: Simulation): Promise<void> {
     const connections = cluster.network.connectionsOf(core);
     const isFree =
       connections.filter(({ direction }) => direction === "outbound").length < core.outboundSlots;
-    const isRecent = connections.some(({ authenticatedAt }) => authenticatedAt > time.monotonic() - afterCatchUpMs);
+    const isRecent = connections.some(
+      ({ authenticatedAt }) => authenticatedAt > time.monotonic() - afterCatchUpMs,
+    );
     return peering.isCrowded(core) && (isFree || isRecent);
   };
   const isOpen = (): boolean => isUnreached(world) || missingConnections(world).length > 0;

@@ -3,7 +3,14 @@ import { createInterface } from "node:readline";
 import { setTimeout as delay } from "node:timers/promises";
 import type { Clock } from "../../../lib/runtime/Clock.ts";
 import { answerHello, isHello } from "../../../testkit/core/fake/answerHello.ts";
-import { CoreModel, type CoreNetwork, type FakeConnection, type FloodCounts, type PendingConnection, type QuorumSet } from "../../../testkit/core/fake/CoreModel.ts";
+import {
+  CoreModel,
+  type CoreNetwork,
+  type FakeConnection,
+  type FloodCounts,
+  type PendingConnection,
+  type QuorumSet,
+} from "../../../testkit/core/fake/CoreModel.ts";
 import { FakeNetwork } from "../../../testkit/core/fake/FakeNetwork.ts";
 
 /** A Core's own list of its peers. */

@@ -40,7 +40,12 @@ async function open() {
   await clock.advance(10_000);
   const provided = () => {
     const binding = api.server.find(clusterRoleBinding) as RoleBinding | undefined;
-    const copy = api.server.find({ apiVersion: "v1", kind: "ConfigMap", namespace: "east", name: "stellar-peers" });
+    const copy = api.server.find({
+      apiVersion: "v1",
+      kind: "ConfigMap",
+      namespace: "east",
+      name: "stellar-peers",
+    });
     return { accounts: binding?.subjects?.map(({ name }) => name) ?? [], copy: copy !== undefined };
   };
   assert.deepEqual(provided(), { accounts: ["v"], copy: true });

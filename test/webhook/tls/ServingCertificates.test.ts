@@ -101,7 +101,8 @@ describe("a serving certificate", () => {
   it("is trusted again within five seconds after the caBundle is lost", async () => {
     store({ signing: await issueAuthority(clock.now()), next: undefined, previous: [] });
     await start();
-    const bundles = (): readonly string[] => readCaBundles(api.server.find({ ...configuration, name: "webhook" }));
+    const bundles = (): readonly string[] =>
+      readCaBundles(api.server.find({ ...configuration, name: "webhook" }));
     const [before] = bundles();
     api.server.put(configuration);
     assert.notEqual(bundles()[0], before);
@@ -162,7 +163,12 @@ describe("a serving certificate", () => {
     store({ signing: await issueAuthority(clock.now()), next: undefined, previous: [] });
     await start();
     const count = (): number => {
-      const secret = api.server.find({ apiVersion: "v1", kind: "Secret", namespace: "system", name: "webhook-ca" });
+      const secret = api.server.find({
+        apiVersion: "v1",
+        kind: "Secret",
+        namespace: "system",
+        name: "webhook-ca",
+      });
       const reading = readAuthority(secret as Secret, clock.now());
       return reading.ok ? reading.authority.previous.length : -1;
     };

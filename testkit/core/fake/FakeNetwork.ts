@@ -2,7 +2,14 @@ import type { Clock } from "../../../lib/runtime/Clock.ts";
 import type { Random } from "../../../lib/runtime/Random.ts";
 import { SeededRandom } from "../../time/SeededRandom.ts";
 import { Consensus, defaultQuorum } from "./Consensus.ts";
-import type { CoreModel, CoreNetwork, FakeConnection, FloodCounts, PendingConnection, QuorumSet } from "./CoreModel.ts";
+import type {
+  CoreModel,
+  CoreNetwork,
+  FakeConnection,
+  FloodCounts,
+  PendingConnection,
+  QuorumSet,
+} from "./CoreModel.ts";
 import { Flood } from "./Flood.ts";
 import { type Link, Links } from "./Links.ts";
 import { Overlay } from "./Overlay.ts";
