@@ -51,7 +51,7 @@ export interface AgentOptions {
 const controller = "peer-discovery.stellar.org/agent";
 
 /** Longest milliseconds between two heartbeats of the election. */
-const electionPeriod = 15_000;
+const electionPeriodMs = 15_000;
 
 /**
  * Wires the loops of one agent together. The main one is `Applier.reconcile`. This class opens no socket and does not
@@ -87,7 +87,7 @@ export class Agent {
       view,
       lead: (term, signal) => this.#publisher.lead(term, signal),
       onLeading: (leading) => metrics.leading(leading),
-      heartbeat: this.#heartbeat("election", electionPeriod),
+      heartbeat: this.#heartbeat("election", electionPeriodMs),
     });
     const mounted = new MountedList({
       ...options,

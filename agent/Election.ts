@@ -31,7 +31,7 @@ interface ElectionOptions {
 }
 
 /** Milliseconds between two checks of this agent's eligibility. */
-const recheck = 5_000;
+const recheckMs = 5_000;
 
 /**
  * This agent's part in the election. It runs the LeaderElector while the agent is eligible: the agent may lead, and
@@ -108,7 +108,7 @@ export class Election {
     while ((this.#mayLead() && isViewRecent(view.age())) !== wanted) {
       // While the elector runs, it sends the heartbeats.
       if (wanted) heartbeat.beat();
-      await this.#changed.wait(clock, recheck, signal);
+      await this.#changed.wait(clock, recheckMs, signal);
     }
   }
 }

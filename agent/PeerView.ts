@@ -37,4 +37,4 @@ export interface PeerViewReader {
 }
 
 /** Milliseconds for which content stays fresh after it last matched the API: two of the longest poll intervals. */
-export const freshFor = 60_000;
+export const freshForMs = 60_000;

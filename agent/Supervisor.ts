@@ -26,7 +26,7 @@ interface SupervisorOptions {
 }
 
 /** The limit and the reset are the kubelet's for a container that crashes (Kubernetes, "Pod Lifecycle"). */
-const backoff = { initial: 2_000, maximum: 300_000 };
+const backoffMs = { initial: 2_000, maximum: 300_000 };
 const resetAfterMs = 600_000;
 
 /**
@@ -53,7 +53,7 @@ export class Supervisor {
       } catch (error) {
         if (!keepsRunning || signal.aborted) throw error;
         if (clock.monotonic() - startedAt >= resetAfterMs) failures = 0;
-        const delayMs = backoffDelay(backoff, failures, random);
+        const delayMs = backoffDelay(backoffMs, failures, random);
         this.#report(error, delayMs);
         await clock.sleep(delayMs, signal).catch(() => undefined);
       }

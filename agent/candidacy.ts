@@ -9,7 +9,7 @@ import type { PeerView } from "./PeerView.ts";
 const maxCandidates = 7;
 
 /** Age of the peer view, in milliseconds, at which an agent leaves the election. */
-const maxViewAge = 180_000;
+const maxViewAgeMs = 180_000;
 
 interface OwnPod {
   readonly namespace: string;
@@ -68,5 +68,5 @@ export function mayLead(
  * only one without access to the validators. If only such agents were candidates, they would pass the Lease to each other.
  */
 export function isViewRecent(age: number): boolean {
-  return age < maxViewAge;
+  return age < maxViewAgeMs;
 }

@@ -18,7 +18,7 @@ export interface WatchedLimitsOptions {
 }
 
 /** Milliseconds after which a watch is reopened. */
-const watchAge = 60_000;
+const watchAgeMs = 60_000;
 
 const limitRanges: Watch = { collection: { apiVersion: "v1", kind: "LimitRange" } };
 
@@ -56,7 +56,7 @@ export class WatchedLimits {
       api,
       clock,
       random,
-      maxAge: watchAge,
+      maxAge: watchAgeMs,
       onChange: () => {
         this.#updateWatches();
         this.changed.notify();

@@ -18,7 +18,7 @@ import { CoreHistory } from "./history/CoreHistory.ts";
 import { PeerIdentifier } from "./identify/PeerIdentifier.ts";
 import { observeCore } from "./observe/observeCore.ts";
 import { observeSlots } from "./slots/observeSlots.ts";
-import { minDelay, type Schedule, scheduleNext } from "./plan/decideDelay.ts";
+import { minDelayMs, type Schedule, scheduleNext } from "./plan/decideDelay.ts";
 import { planStep } from "./plan/planStep.ts";
 import { ApplyReport } from "./report/ApplyReport.ts";
 import { describeOutcome, type Outcome } from "./report/describeOutcome.ts";
@@ -132,8 +132,8 @@ export class Applier {
     for (;;) {
       heartbeat?.beat();
       const delay = await this.reconcile(signal);
-      await clock.sleep(minDelay, signal);
-      await this.#changed.wait(clock, Math.max(0, delay - minDelay), signal);
+      await clock.sleep(minDelayMs, signal);
+      await this.#changed.wait(clock, Math.max(0, delay - minDelayMs), signal);
     }
   }
 }

@@ -52,7 +52,7 @@ interface HttpCoreApiOptions {
 }
 
 /** In milliseconds. `/info` takes 0.1 ms unless Core is busy, and then a second request does not help. */
-const deadline = 5_000;
+const deadlineMs = 5_000;
 
 function failureOf(error: unknown): CoreFailure {
   if (error instanceof DeadlineError) return coreFailure("timeout", error.message);
@@ -122,7 +122,7 @@ export class HttpCoreApi implements CoreApi {
     const url = new URL(this.#options.url + path);
     try {
       return read(
-        await withDeadline(this.#options.clock, deadline, signal, (inner) => fetchAnswer(url, inner)),
+        await withDeadline(this.#options.clock, deadlineMs, signal, (inner) => fetchAnswer(url, inner)),
       );
     } catch (error) {
       signal.throwIfAborted();

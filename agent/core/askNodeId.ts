@@ -29,7 +29,7 @@ export class OtherNetworkError extends OperationalError {
 }
 
 /** Milliseconds to hold back a HELLO. Core waits 2 s for it (PEER_AUTHENTICATION_TIMEOUT). */
-const helloDelay = 250;
+const helloDelayMs = 250;
 
 function integer(value: number): Buffer {
   const bytes = Buffer.alloc(4);
@@ -107,7 +107,7 @@ async function exchangeHello(
     await once(socket, "connect");
     const answer = readMessage(socket);
     // A real socket needs real time.
-    const pause = async (): Promise<string> => systemClock.sleep(helloDelay, signal).then(() => "waited");
+    const pause = async (): Promise<string> => systemClock.sleep(helloDelayMs, signal).then(() => "waited");
     if (isDelayed && (await Promise.race([answer, pause()])) !== "waited")
       throw new NoHelloError("no Core answers there: the connection ends at once");
     socket.write(writeHello(passphrase));

@@ -38,10 +38,10 @@ export interface SourceObservation extends Observation {
 }
 
 /** Milliseconds of 404s after which StellarNodes count as gone. A replaced CRD or a starting API server causes some. */
-const goneAfter = 60_000;
+const goneAfterMs = 60_000;
 
 /** Milliseconds of 403s after which an agent continues without a kind. A starting API server may refuse anything. */
-const forbiddenAfter = 30_000;
+const forbiddenAfterMs = 30_000;
 
 function isSynced({ reflector }: Cache): boolean {
   return reflector.synced();
@@ -184,7 +184,7 @@ export class ClusterObserver {
   #nodes(cache: Cache): readonly ObservedNode[] | undefined {
     const { reflector, errorStreak } = cache;
     const isMissing = errorStreak?.status === 404 && this.#settings.discoverySource === "auto";
-    if (isMissing && (!reflector.synced() || errorStreak.last - errorStreak.first > goneAfter))
+    if (isMissing && (!reflector.synced() || errorStreak.last - errorStreak.first > goneAfterMs))
       this.#nodesServed = false;
     else if (reflector.synced() && (errorStreak === undefined || this.#nodesServed === undefined))
       this.#nodesServed = true;
@@ -225,7 +225,7 @@ export class ClusterObserver {
     if (!errorStreak) this.#forbidden.delete(cache);
     else if (
       errorStreak.status === 403 &&
-      errorStreak.last - Math.max(errorStreak.first, this.#readableSince) > forbiddenAfter
+      errorStreak.last - Math.max(errorStreak.first, this.#readableSince) > forbiddenAfterMs
     )
       this.#forbidden.add(cache);
     return this.#forbidden.has(cache);

@@ -29,19 +29,19 @@ interface DiscoveryOptions {
 }
 
 /** Milliseconds between two syncs without events, unless the poll interval is shorter. */
-const resyncPeriod = 10_000;
+const resyncPeriodMs = 10_000;
 
 /** In milliseconds. Shorter watches cost more than they are worth. */
-const shortestWatch = 5_000;
+const shortestWatchMs = 5_000;
 
 /** Milliseconds to collect changes, so that a rollout causes few updates. */
-const debounce = 50;
+const debounceMs = 50;
 
 /** The largest fraction of time that planning may take, even if slices change constantly in a large cluster. */
 const share = 0.1;
 
 /** Maximum milliseconds by which that limit delays a sync. */
-const longestDelay = 1_000;
+const longestDelayMs = 1_000;
 
 /** Maximum number of omissions, and of namespaces, in the status. */
 const shown = 100;
@@ -78,7 +78,7 @@ export class Discovery implements PeerViewReader {
       api,
       clock,
       random,
-      maxAge: Math.max(shortestWatch, settings.pollInterval),
+      maxAge: Math.max(shortestWatchMs, settings.pollInterval),
       onChange: (previousAge) => {
         this.#dirty = true;
         if (previousAge !== undefined) this.#markBehind(previousAge);
@@ -148,14 +148,14 @@ export class Discovery implements PeerViewReader {
 
   async #loop(signal: AbortSignal): Promise<void> {
     const { clock, heartbeat, settings } = this.#options;
-    const pause = Math.min(resyncPeriod, settings.pollInterval);
+    const pause = Math.min(resyncPeriodMs, settings.pollInterval);
     for (;;) {
       if (this.#reflectors.alive()) heartbeat?.beat();
       const began = clock.monotonic();
       this.#sync();
-      const notBefore = began + Math.min(longestDelay, (clock.monotonic() - began) / share);
+      const notBefore = began + Math.min(longestDelayMs, (clock.monotonic() - began) / share);
       await this.#notifier.wait(clock, pause, signal);
-      await clock.sleep(Math.max(debounce, notBefore - clock.monotonic()), signal);
+      await clock.sleep(Math.max(debounceMs, notBefore - clock.monotonic()), signal);
     }
   }
 

@@ -48,7 +48,7 @@ export interface MountedListOptions {
 }
 
 /** Milliseconds between two reads without events: inotify loses events if its queue is full. */
-const rereadInterval = 15_000;
+const rereadIntervalMs = 15_000;
 
 /**
  * Follows the list in the mounted directory. A watcher triggers reads, and the content decides whether anything
@@ -98,7 +98,7 @@ export class MountedList {
       for (;;) {
         heartbeat?.beat();
         await this.#read();
-        await this.#changed.wait(clock, rereadInterval, signal);
+        await this.#changed.wait(clock, rereadIntervalMs, signal);
       }
     } finally {
       await watcher.close();

@@ -6,7 +6,7 @@ import { backoffDelay } from "../../lib/runtime/backoffDelay.ts";
 import type { Notifier } from "../../lib/runtime/Notifier.ts";
 import { runTasks } from "../../lib/runtime/runTasks.ts";
 import { PeerProbes } from "../core/PeerProbes.ts";
-import { freshFor } from "../PeerView.ts";
+import { freshForMs } from "../PeerView.ts";
 import type { ConfigMapClient } from "./ConfigMapClient.ts";
 import { NetworkNames } from "./NetworkNames.ts";
 import { type PublicationPlan, type ShrinkCheck, planPublication, spacingAfter } from "./planPublication.ts";
@@ -30,30 +30,30 @@ interface PublishingTermOptions {
 type Write = Extract<PublicationPlan, { readonly action: "write" }>;
 
 /** Maximum milliseconds between two checks. */
-const idle = 30_000;
+const idleMs = 30_000;
 
 /** Maximum milliseconds between two checks while the view or the ConfigMap is missing. */
-const missingRecheck = 5000;
+const missingRecheckMs = 5000;
 
 /** Milliseconds to collect the events of one change. */
-const settle = 100;
+const settleMs = 100;
 
-const retry = { initial: 500, maximum: 15_000 };
+const retryMs = { initial: 500, maximum: 15_000 };
 
 /** Milliseconds before quick retries: a new leader's first write can meet the server's outdated copy of the Lease. */
 const refusalDelays = [20, 40, 80, 160, 320];
 
 /** Milliseconds of refusals before another candidate may try. */
-const refusalTimeout = 60_000;
+const refusalTimeoutMs = 60_000;
 
 /** Milliseconds for which a refused leader steps down. */
-const refusedStepDown = { initial: 60_000, maximum: 300_000 };
+const refusedStepDownMs = { initial: 60_000, maximum: 300_000 };
 
 /** Milliseconds for which a leader may be unable to read the list, or other namespaces, before it steps down. */
-const unreadableTimeout = 120_000;
+const unreadableTimeoutMs = 120_000;
 
 /** Milliseconds for which it then steps down: enough for another candidate to take the Lease. */
-const unreadableStepDown = 10_000;
+const unreadableStepDownMs = 10_000;
 
 /** True for errors that a retry does not fix: missing rights, a policy, a quota, an immutable object. */
 function isPermanent({ status, transient }: ApiError): boolean {
@@ -117,7 +117,7 @@ export class PublishingTerm {
 
   async #debounce(signal: AbortSignal): Promise<void> {
     const { clock } = this.#options.publisher;
-    await clock.sleep(Math.max(settle, this.#nextWriteAt - clock.monotonic()), signal);
+    await clock.sleep(Math.max(settleMs, this.#nextWriteAt - clock.monotonic()), signal);
   }
 
   async #syncWithRetries(signal: AbortSignal): Promise<number> {
@@ -142,16 +142,16 @@ export class PublishingTerm {
     const { epoch } = this.#options;
     const current = view.current();
     const age = view.age();
-    if (!current || age >= freshFor)
-      return this.#withhold("no-picture", withholdReasons["no-picture"], missingRecheck);
+    if (!current || age >= freshForMs)
+      return this.#withhold("no-picture", withholdReasons["no-picture"], missingRecheckMs);
     const known = this.#list.current();
     if (known.state === "unknown") {
       this.#stepDownIfStillUnreadable();
-      return missingRecheck;
+      return missingRecheckMs;
     }
     if (known.state === "absent") {
       this.#unreadableSince = undefined;
-      return this.#withhold("no-configmap", this.#missing(), missingRecheck);
+      return this.#withhold("no-configmap", this.#missing(), missingRecheckMs);
     }
     const now = clock.monotonic();
     const plan = planPublication({
@@ -169,18 +169,18 @@ export class PublishingTerm {
     if (plan.action === "withhold" && plan.reason === "confined") this.#stepDownIfStillUnreadable();
     else this.#unreadableSince = undefined;
     if (plan.action === "withhold")
-      return this.#withhold(plan.reason, plan.detail, Math.min(idle, (plan.retryAt ?? Infinity) - now));
+      return this.#withhold(plan.reason, plan.detail, Math.min(idleMs, (plan.retryAt ?? Infinity) - now));
     if (plan.action === "write") await this.#write(known.document, plan, signal);
     this.#settled(plan.action === "write" ? plan.revision : known.document.revision);
-    return idle;
+    return idleMs;
   }
 
   /** Missing rights or a broken network may affect only this agent, so another candidate should try. */
   #stepDownIfStillUnreadable(): void {
     const now = this.#options.publisher.clock.monotonic();
     this.#unreadableSince ??= now;
-    if (now - this.#unreadableSince >= unreadableTimeout)
-      throw new StepDownError("this agent can't read what it has to publish", unreadableStepDown);
+    if (now - this.#unreadableSince >= unreadableTimeoutMs)
+      throw new StepDownError("this agent can't read what it has to publish", unreadableStepDownMs);
   }
 
   #missing(): string {
@@ -249,7 +249,7 @@ export class PublishingTerm {
     const { log, publisher } = this.#options;
     log.conflict();
     publisher.metrics.conflict();
-    return missingRecheck;
+    return missingRecheckMs;
   }
 
   async #failed(error: ApiError, signal: AbortSignal): Promise<void> {
@@ -259,20 +259,20 @@ export class PublishingTerm {
       this.#refusedSince ??= now;
       log.refused(error);
       report({ refused: error.message });
-      if (now - this.#refusedSince >= refusalTimeout) throw this.#refusal(error);
+      if (now - this.#refusedSince >= refusalTimeoutMs) throw this.#refusal(error);
     } else {
       log.failed(error);
       publisher.metrics.failed();
       report({ lastError: error.message });
     }
-    const delay = backoffDelay(retry, this.#failures, publisher.random);
+    const delay = backoffDelay(retryMs, this.#failures, publisher.random);
     await publisher.clock.sleep(Math.max(delay, error.retryAfter ?? 0), signal);
     this.#failures += 1;
   }
 
   #refusal(cause: ApiError): PublicationRefusedError {
     const { memory, publisher } = this.#options;
-    const wait = backoffDelay(refusedStepDown, memory.refusedTerms, publisher.random);
+    const wait = backoffDelay(refusedStepDownMs, memory.refusedTerms, publisher.random);
     memory.refusedTerms += 1;
     return new PublicationRefusedError("the API server refuses the list", wait, { cause });
   }

@@ -4,7 +4,7 @@ import { compareResourceVersions, type ConfigMap } from "../../lib/kube/KubeObje
 import { Reflector } from "../../lib/kube/reflector/Reflector.ts";
 import type { Clock } from "../../lib/runtime/Clock.ts";
 import type { Random } from "../../lib/runtime/Random.ts";
-import { freshFor } from "../PeerView.ts";
+import { freshForMs } from "../PeerView.ts";
 import { readStoredDocument, type StoredDocument } from "./readStoredDocument.ts";
 
 export interface StoredListOptions {
@@ -25,7 +25,7 @@ export type StoredState =
   | { readonly state: "unknown" };
 
 /** Duration of a watch in milliseconds. If the watch is dead, an edit goes unnoticed for this long. */
-const watchDuration = 30_000;
+const watchDurationMs = 30_000;
 
 /** The ConfigMap as the leader knows it: from a watch, or from its own last write if that is newer. */
 export class StoredList {
@@ -40,7 +40,7 @@ export class StoredList {
       clock,
       random,
       collection: { apiVersion: "v1", kind: "ConfigMap", ...configMap },
-      maxAge: watchDuration,
+      maxAge: watchDurationMs,
       relistOnFailure: true,
       onChange: () => {
         this.#readCache();
@@ -57,7 +57,7 @@ export class StoredList {
   }
 
   current(): StoredState {
-    if (this.#reflector.age() >= freshFor) return { state: "unknown" };
+    if (this.#reflector.age() >= freshForMs) return { state: "unknown" };
     const document = this.#newest();
     return document ? { state: "stored", document } : { state: "absent" };
   }

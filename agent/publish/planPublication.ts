@@ -61,10 +61,10 @@ export type PublicationPlan =
     };
 
 /** Milliseconds before the second check of a list that shrank by more than half. */
-const shrinkRecheck = 30_000;
+const shrinkRecheckMs = 30_000;
 
 /** Minimum milliseconds between two replacements of another writer's data. */
-const restorePause = 30_000;
+const restorePauseMs = 30_000;
 
 function isUnchanged(stored: StoredDocument, data: Readonly<Record<string, string>>, hash: string): boolean {
   const entries = Object.entries(data);
@@ -95,7 +95,7 @@ function guardShrinking({ stored, view, memory, now }: PublicationInput): Public
   if (stored.count === undefined || count * 2 >= stored.count) return undefined;
   const known = memory.shrink && count * 2 >= memory.shrink.count ? memory.shrink : undefined;
   const first = known ?? { count, at: now - unchangedFor };
-  const due = first.at + shrinkRecheck;
+  const due = first.at + shrinkRecheckMs;
   if (now >= due && now - age > first.at) return undefined;
   const detail = `the list shrank from ${stored.count} to ${count} validators; a second check must confirm it`;
   return {
@@ -133,7 +133,7 @@ function guardRestoring(
   hash: string,
 ): PublicationPlan | undefined {
   const { restoredAt, lastHash } = memory;
-  const due = restoredAt + restorePause;
+  const due = restoredAt + restorePauseMs;
   if (!stored.foreign || now >= due || hash !== lastHash) return undefined;
   const reason = "other-writer";
   return { action: "withhold", reason, detail: withholdReasons[reason], retryAt: due };
@@ -164,15 +164,15 @@ export function planPublication(input: PublicationInput): PublicationPlan {
 }
 
 /** Minimum milliseconds between two writes of the list. */
-const spacing = 1000;
+const spacingMs = 1000;
 
 /**
  * Maximum bytes per millisecond: 300 MB in the ten minutes for which etcd keeps each version (kube-apiserver 1.37,
  * --etcd-compaction-interval). It stores 2 GiB by default, and the provisioner copies the list.
  */
-const rate = 500;
+const bytesPerMs = 500;
 
 /** Milliseconds from a write of this data to the next one: a second, and two for a full list. */
 export function spacingAfter(data: Readonly<Record<string, string>>): number {
-  return Math.max(spacing, Buffer.byteLength(Object.values(data).join("")) / rate);
+  return Math.max(spacingMs, Buffer.byteLength(Object.values(data).join("")) / bytesPerMs);
 }

@@ -1,4 +1,4 @@
-import { type CoreInfo, maxLedgerAge } from "../../lib/contract/status/AgentStatus.ts";
+import { type CoreInfo, maxLedgerAgeSeconds } from "../../lib/contract/status/AgentStatus.ts";
 import { ableReasons, waitingReasons } from "../../lib/contract/status/statusCodes.ts";
 import { isSelfSufficient } from "../apply/observe/decideHealth.ts";
 import type { CoreFailure, CoreResult } from "../core/CoreApi.ts";
@@ -41,7 +41,7 @@ function findProblem(info: CoreInfo, hasGrace: boolean): string | undefined {
   if (state !== "Synced!") return `Core's state is ${JSON.stringify(state.slice(0, 40))}`;
   if (authenticatedPeers === 0 && !isSelfSufficient(info)) return ableReasons.isolated;
   if (ledgerNumber <= genesis) return ableReasons["no-ledger"];
-  const isOld = ledgerAgeSeconds >= (hasGrace ? slowLedgerSeconds : maxLedgerAge);
+  const isOld = ledgerAgeSeconds >= (hasGrace ? slowLedgerSeconds : maxLedgerAgeSeconds);
   return isOld ? `Core's last ledger closed ${ledgerAgeSeconds} s ago` : undefined;
 }
 
@@ -70,7 +70,7 @@ export function decideCoreHealth(
   if (problem !== undefined) return { problem };
   const firstSeen = known?.firstSeen ?? { startedOn, ledger: ledgerNumber };
   // Core rounds its start and the ledger's age down to seconds.
-  const hasRunLong = now.wall - Date.parse(startedOn) > (maxLedgerAge + 2) * 1_000;
+  const hasRunLong = now.wall - Date.parse(startedOn) > (maxLedgerAgeSeconds + 2) * 1_000;
   if (!hasGrace && !hasRunLong && ledgerNumber <= firstSeen.ledger)
     return { problem: `Core has just started, and must close the ledger after ${ledgerNumber}`, firstSeen };
   const graceUntil = now.monotonic + (slowLedgerSeconds - ledgerAgeSeconds) * 1_000;

@@ -45,7 +45,7 @@ const options = {
 } as const;
 
 /** Polling interval in milliseconds. */
-const pollInterval = 2_000;
+const pollIntervalMs = 2_000;
 
 function readWait(given: string | undefined): number {
   if (given === undefined) return 0;
@@ -93,7 +93,7 @@ async function waitFor(runChecks: () => Promise<readonly Check[]>, wait: number,
     } catch (error) {
       if (isLast || !(error instanceof ApiError) || !error.transient) throw error;
     }
-    await systemClock.sleep(pollInterval, signal);
+    await systemClock.sleep(pollIntervalMs, signal);
   }
 }
 

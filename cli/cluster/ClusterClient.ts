@@ -3,7 +3,7 @@ import { Readable } from "node:stream";
 import { sendHttp1 } from "../../lib/kube/http/Http1Transport.ts";
 import { throwIfCut } from "../../lib/kube/http/Http2Transport.ts";
 import { HttpKubeApi, type HttpKubeApiOptions } from "../../lib/kube/http/HttpKubeApi.ts";
-import { defaultDeadline, type KubeRequest } from "../../lib/kube/http/KubeHttp.ts";
+import { defaultDeadlineMs, type KubeRequest } from "../../lib/kube/http/KubeHttp.ts";
 import { type AnswerBounds, readBody } from "../../lib/kube/http/readBody.ts";
 import { resourcePath } from "../../lib/kube/http/resourcePath.ts";
 import { statusError, transportError } from "../../lib/kube/http/statusError.ts";
@@ -26,7 +26,7 @@ const podBounds: AnswerBounds = { bytes: 2 * 1024 * 1024, values: 50_000 };
 const podsPerPage = 100;
 
 /** Milliseconds that one call may spend waiting to retry. */
-const retryBudget = 60_000;
+const retryBudgetMs = 60_000;
 
 interface ResourceAttributes {
   readonly verb: string;
@@ -54,7 +54,7 @@ export class ClusterClient extends HttpKubeApi {
     super({
       ...options,
       connection,
-      retryBudget: Math.min(retryBudget, options.requestTimeout ?? Infinity),
+      retryBudget: Math.min(retryBudgetMs, options.requestTimeout ?? Infinity),
       userAgent,
     });
     this.#connection = connection;
@@ -76,7 +76,7 @@ export class ClusterClient extends HttpKubeApi {
   async proxyPod({ namespace, name, port }: PodPort, path: string, options: CallOptions): Promise<unknown> {
     const pod = { apiVersion: "v1", kind: "Pod", namespace, name: `${name}:${port}`, subresource: "proxy" };
     // The pod itself may send Retry-After, and must not hold up the command with it.
-    const retryBudget = options.deadline ?? defaultDeadline;
+    const retryBudget = options.deadline ?? defaultDeadlineMs;
     const request = { method: "GET", path: `${resourcePath(pod)}${path}`, retryBudget } as const;
     return this.http.json(request, options, podBounds);
   }
@@ -87,7 +87,7 @@ export class ClusterClient extends HttpKubeApi {
    */
   async forwardPod(pod: PodPort, path: string, options: CallOptions): Promise<unknown> {
     const { signal } = options;
-    const deadline = this.#requestTimeout ?? options.deadline ?? defaultDeadline;
+    const deadline = this.#requestTimeout ?? options.deadline ?? defaultDeadlineMs;
     const credentials = await this.#connection.credentials();
     const done = new AbortController();
     try {

@@ -35,7 +35,7 @@ interface ExecCredential {
 }
 
 /** Timeout in milliseconds for a non-interactive plugin: long enough to sign in with a browser. */
-const timeout = 120_000;
+const timeoutMs = 120_000;
 
 /** The cluster information that kubectl passes to plugins (ConfigToExecCluster in client-go's rest/exec.go). */
 function describeCluster(cluster: PluginCluster): object {
@@ -126,7 +126,7 @@ export class ExecPlugin implements Authenticator {
       env: { ...environment, ...own, KUBERNETES_EXEC_INFO: this.#info(isInteractive) },
       // The user needs to see the plugin's messages, such as where to sign in.
       stdio: [isInteractive ? "inherit" : "ignore", "pipe", "inherit"],
-      ...(isInteractive ? {} : { timeout }),
+      ...(isInteractive ? {} : { timeout: timeoutMs }),
     });
     try {
       const [output] = await Promise.all([text(child.stdout), once(child, "close")]);

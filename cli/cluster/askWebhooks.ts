@@ -5,7 +5,7 @@ import { deployedVariables, type Installation } from "./Installation.ts";
 import { observe, type Observed } from "./observe.ts";
 import type { ClusterApi } from "./openCluster.ts";
 
-const deadline = 5_000;
+const deadlineMs = 5_000;
 
 /**
  * Queries a release's replicas for an array that only the leader fills, and resolves with the first nonempty one. If
@@ -28,7 +28,7 @@ export async function askWebhooks(
     try {
       const answer = await api.proxyPod({ namespace, name: metadata.name ?? "", port }, path, {
         signal,
-        deadline,
+        deadline: deadlineMs,
       });
       if (Array.isArray(answer) && answer.length > 0) return { state: "seen", value: answer };
     } catch (error) {

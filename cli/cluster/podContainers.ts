@@ -50,11 +50,11 @@ export function coreContainerOf(pod: ClusterPod): Container | undefined {
 }
 
 /** Milliseconds that a new agent may take to listen, see the API and ask Core. */
-const startingTime = 20_000;
+const startingTimeMs = 20_000;
 
 /** True just after an upgrade in place: an agent ended cleanly, and the next has started. Not for a new pod. */
 export function isAgentJustUpgraded(pod: ClusterPod | undefined, now: number): boolean {
   const { lastState, state } = (pod && statusOf(pod, names.container)) ?? {};
   const age = now - Date.parse(state?.running?.startedAt ?? "");
-  return Math.abs(age) < startingTime && lastState?.terminated?.exitCode === 0;
+  return Math.abs(age) < startingTimeMs && lastState?.terminated?.exitCode === 0;
 }

@@ -101,7 +101,7 @@ export function findAgentKill(pod: ClusterPod): (Finding & { readonly pod: strin
 }
 
 /** Milliseconds after a crash in which a Core that runs again, and does not answer yet, still counts as crashed. */
-const crashMemory = 120_000;
+const crashMemoryMs = 120_000;
 
 interface CoreSigns {
   /** The agent gets no answer from Core. */
@@ -125,7 +125,7 @@ function findContainerObstacle(
     return { detail: joined(`container ${name} is waiting`, reason, waiting.message), action };
   }
   if (!end) return undefined;
-  const isRecentCrash = end.exitCode !== 0 && now - Date.parse(end.finishedAt ?? "") < crashMemory;
+  const isRecentCrash = end.exitCode !== 0 && now - Date.parse(end.finishedAt ?? "") < crashMemoryMs;
   if (running && !(isSilent && isRecentCrash)) return undefined;
   const { restartCount: restarts } = status;
   const count = restarts === 0 ? "" : `, and has restarted ${restarts === 1 ? "once" : `${restarts} times`}`;

@@ -19,10 +19,10 @@ interface FleetWatchOptions {
 }
 
 /** Polling interval in milliseconds. */
-const pollInterval = 5_000;
+const pollIntervalMs = 5_000;
 
 /** Without a watcher there is nothing to do. */
-const idle = 3_600_000;
+const idleMs = 3_600_000;
 
 /**
  * Polls the fleet, but only while a browser is connected. Polling continues during an API server outage, and watchers
@@ -56,7 +56,7 @@ export class FleetWatch {
   async run(signal: AbortSignal): Promise<void> {
     for (;;) {
       if (this.#watchers.size > 0) await this.#poll(signal);
-      await this.#joined.wait(this.#options.clock, this.#watchers.size > 0 ? pollInterval : idle, signal);
+      await this.#joined.wait(this.#options.clock, this.#watchers.size > 0 ? pollIntervalMs : idleMs, signal);
     }
   }
 

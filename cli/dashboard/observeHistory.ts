@@ -24,12 +24,12 @@ const limitBytes = "262144";
 /** Maximum characters shown per line. */
 const maxLineLength = 1_000;
 
-const deadline = 10_000;
+const deadlineMs = 10_000;
 
 async function readLog(api: HistoryApi, pod: PodName, signal: AbortSignal): Promise<readonly HistoryLine[]> {
   const path = resourcePath({ apiVersion: "v1", kind: "Pod", ...pod, subresource: "log" });
   const query = { container: names.container, tailLines: String(maxLines), limitBytes };
-  return withDeadline(systemClock, deadline, signal, async (ended) => {
+  return withDeadline(systemClock, deadlineMs, signal, async (ended) => {
     const lines: HistoryLine[] = [];
     for await (const line of api.lines({ path, query }, ended)) {
       const { event, level = "", text, time } = readLogLine(line) ?? {};

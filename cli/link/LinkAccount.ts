@@ -9,8 +9,8 @@ import { CommandError } from "../command/CommandError.ts";
 import { type ReaderOptions, readerObjects, tokenSecret } from "./linkReader.ts";
 
 /** How long to wait for kube-controller-manager to issue a token, and the polling interval, in milliseconds. */
-const tokenDeadline = 10_000;
-const pollInterval = 200;
+const tokenDeadlineMs = 10_000;
+const pollIntervalMs = 200;
 
 interface AccountOptions extends ReaderOptions {
   /** Undefined: the token does not expire. */
@@ -119,10 +119,10 @@ export class LinkAccount {
 
   async #awaitToken(call: CallOptions): Promise<string> {
     const secret = tokenSecret(this.#options);
-    for (let waited = 0; waited < tokenDeadline; waited += pollInterval) {
+    for (let waited = 0; waited < tokenDeadlineMs; waited += pollIntervalMs) {
       const { data } = await this.#api.get<Secret>(referenceTo(secret), call);
       if (data?.token) return Buffer.from(data.token, "base64").toString("utf8");
-      await systemClock.sleep(pollInterval, call.signal);
+      await systemClock.sleep(pollIntervalMs, call.signal);
     }
     throw new CommandError(
       `${describe(secret)} got no token within 10 s: use --expires, or see why kube-controller-manager made none`,

@@ -1,5 +1,5 @@
 import { readFields, readList, readText } from "../../lib/contract/readFields.ts";
-import { maxLedgerAge } from "../../lib/contract/status/AgentStatus.ts";
+import { maxLedgerAgeSeconds } from "../../lib/contract/status/AgentStatus.ts";
 import { type QuorumSet, readQuorumSet } from "../../lib/contract/QuorumSet.ts";
 
 /** The requests that make a report. None of them changes Core. */
@@ -40,7 +40,7 @@ export interface NamedCore {
 
 /** True for a Core that closes ledgers. `Synced!` alone proves nothing: Core says so at its start, without any peer. */
 export function isClosing({ ledger, ledgerAgeSeconds, state }: CoreReport): boolean {
-  return state === "Synced!" && ledger > 1 && ledgerAgeSeconds < maxLedgerAge;
+  return state === "Synced!" && ledger > 1 && ledgerAgeSeconds < maxLedgerAgeSeconds;
 }
 
 /** True for the answer that Core gives to every command while it opens its database (recorded, 27.1.0). */

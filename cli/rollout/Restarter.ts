@@ -9,8 +9,8 @@ import { decideReturn } from "./decideReturn.ts";
 import { chooseTurn, decideTurn, type Target, type TurnDecision, withoutSkipped } from "./decideTurn.ts";
 import type { RestartStep } from "./planRollout.ts";
 import { requestRemoval } from "./rehearseRestart.ts";
-import { grace, readAnswer, rehearseRemoval, type RestartOptions } from "./removePod.ts";
-import { isDown, isStranded, startGrace } from "./returning.ts";
+import { graceMs, readAnswer, rehearseRemoval, type RestartOptions } from "./removePod.ts";
+import { isDown, isStranded, startGraceMs } from "./returning.ts";
 import type { RolloutContext } from "./RolloutApi.ts";
 import { type Check, waitFor, type Waiting } from "./waitFor.ts";
 
@@ -34,8 +34,9 @@ function objectTo(turn: Target & TurnDecision): Waiting {
       `${step.name} can never be spared: ${reason}; add validators, or use --force, which stops the network until the pod is back`,
     );
   const waiting = { pod: step.name, waiting: reason };
-  if (turn.verdict === "unknown") return { ...waiting, giveUp: { grace, advice: askAdvice(turn.advice) } };
-  return verdict === "broken" ? { ...waiting, giveUp: { grace, advice: brokenAdvice } } : waiting;
+  if (turn.verdict === "unknown")
+    return { ...waiting, giveUp: { grace: graceMs, advice: askAdvice(turn.advice) } };
+  return verdict === "broken" ? { ...waiting, giveUp: { grace: graceMs, advice: brokenAdvice } } : waiting;
 }
 
 function describeRemoval(
@@ -157,7 +158,7 @@ export class Restarter {
       stillSince = this.#needsOthers(validator, survey) ? (stillSince ?? clock.monotonic()) : undefined;
       if (clock.monotonic() - (stillSince ?? Infinity) >= stalledAfterSeconds * 1_000) return { done: false };
       const { core } = validator;
-      const giveUp = core.state === "unknown" && { giveUp: { grace: startGrace, advice: core.advice } };
+      const giveUp = core.state === "unknown" && { giveUp: { grace: startGraceMs, advice: core.advice } };
       return { pod: step.name, waiting: (await readObstacle(validator, context)) ?? reason, ...giveUp };
     };
     return waitFor(step.name, check, context);

@@ -15,7 +15,7 @@ export type CoreState =
   | { readonly state: "down" | "terminating" | "booting" | "standalone"; readonly detail: string }
   | { readonly state: "unknown"; readonly detail: string; readonly advice: string };
 
-const deadline = 5_000;
+const deadlineMs = 5_000;
 
 export const portAdvice = `check Core's HTTP_PORT and the annotation ${annotations.coreHttpPort}`;
 
@@ -55,7 +55,7 @@ export async function askCore(
   { api, signal }: Pick<RolloutContext, "api" | "signal">,
 ): Promise<CoreState> {
   try {
-    return await readState(pod.port, (path) => api.forwardPod(pod, path, { signal, deadline }));
+    return await readState(pod.port, (path) => api.forwardPod(pod, path, { signal, deadline: deadlineMs }));
   } catch (error) {
     signal.throwIfAborted();
     if (!(error instanceof ApiError)) throw error;

@@ -23,7 +23,7 @@ export function findAgentFailure(
 }
 
 /** Milliseconds that an agent must run after repeated crashes to count as running. */
-const steadyAfter = 60_000;
+const steadyAfterMs = 60_000;
 
 /** Why a pod's agent does not run. A container in a crash loop is seen waiting, terminated and briefly running. */
 export function describeAgentFailure(pod: ClusterPod, now: number): string | undefined {
@@ -31,7 +31,7 @@ export function describeAgentFailure(pod: ClusterPod, now: number): string | und
   if (pod.metadata.deletionTimestamp !== undefined) return undefined;
   const reason = state?.waiting?.reason;
   if (reason !== undefined) return /Creating|Initializing/.test(reason) ? undefined : reason;
-  const isLooping = restartCount > 1 && now - Date.parse(state?.running?.startedAt ?? "") < steadyAfter;
+  const isLooping = restartCount > 1 && now - Date.parse(state?.running?.startedAt ?? "") < steadyAfterMs;
   const { exitCode = 0 } = state?.terminated ?? (isLooping ? lastState?.terminated : undefined) ?? {};
   return exitCode === 0 ? undefined : `exit code ${exitCode}`;
 }

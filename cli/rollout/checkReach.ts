@@ -13,7 +13,7 @@ import type { RolloutContext } from "./RolloutApi.ts";
 
 const concurrency = 8;
 
-const deadline = 5_000;
+const deadlineMs = 5_000;
 
 const advice =
   "a new agent could not be confirmed; allow the API server to reach the agent's port, or allow port-forward";
@@ -34,7 +34,7 @@ async function findSilence(
   try {
     await context.api.forwardPod({ namespace, name, port }, reportPaths.info, {
       signal: context.signal,
-      deadline,
+      deadline: deadlineMs,
     });
     return undefined;
   } catch (error) {

@@ -10,7 +10,7 @@ import type { CoreState, Survey, Validator } from "./CoreSurvey.ts";
 import { controllerReference } from "./observeOwner.ts";
 import type { RestartStep } from "./planRollout.ts";
 import { readWarning } from "../cluster/podEvents.ts";
-import { startGrace } from "./returning.ts";
+import { startGraceMs } from "./returning.ts";
 import type { RolloutContext } from "./RolloutApi.ts";
 import type { Check } from "./waitFor.ts";
 
@@ -86,5 +86,5 @@ export async function checkNewPod(
   if (isBlind && statusOf(pod, names.container)?.state?.running) return { done: validator };
   const waiting =
     (await readObstacle(validator, context)) ?? `its agent does not answer yet: ${answer.detail}`;
-  return { pod: step.name, waiting, giveUp: { grace: startGrace, advice: explain } };
+  return { pod: step.name, waiting, giveUp: { grace: startGraceMs, advice: explain } };
 }

@@ -17,7 +17,7 @@ export interface RestartDecision {
 export const stalledAfterSeconds = 60;
 
 /** Milliseconds for which a new pod whose Core does not run yet counts as starting, not as down. */
-const startingFor = 10 * 60_000;
+const startingForMs = 10 * 60_000;
 
 function reportOf({ core }: Validator): CoreReport | undefined {
   return core.state === "answers" ? core.report : undefined;
@@ -74,7 +74,7 @@ function isReturning(validator: Validator, now: number): boolean {
   const { core, pod } = validator;
   if (core.state === "terminating" || core.state === "booting") return true;
   if (reportOf(validator)?.state === "Catching up") return true;
-  return !isUp(validator) && now - Date.parse(pod.metadata.creationTimestamp ?? "") < startingFor;
+  return !isUp(validator) && now - Date.parse(pod.metadata.creationTimestamp ?? "") < startingForMs;
 }
 
 /** Without a ledger there is no quorum to protect, but a restart can help only a pod that lacks an agent. */

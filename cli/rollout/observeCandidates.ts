@@ -43,7 +43,7 @@ interface Candidates {
 }
 
 /** Milliseconds for controllers to follow a change that was made just before the rollout. */
-const settleGrace = 120_000;
+const settleGraceMs = 120_000;
 
 const viewerAdvice = "ask for the rights that docs/rollout.md lists";
 
@@ -141,7 +141,7 @@ export async function observeCandidates(
   };
   const settle = async (found: Candidates): Promise<Check<Candidates>> => {
     const lag = await findLag(found);
-    return lag ? { ...lag, giveUp: { grace: settleGrace, advice: lag.advice } } : { done: found };
+    return lag ? { ...lag, giveUp: { grace: settleGraceMs, advice: lag.advice } } : { done: found };
   };
   // An API server that can't be reached at all is an error, not a reason to wait.
   const first = await settle(await readCandidates(context, scope));

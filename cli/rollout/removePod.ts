@@ -21,10 +21,10 @@ export interface RestartOptions extends TurnRules {
 }
 
 /** Milliseconds for which an objection that is unlikely to pass may last, before the rollout stops. */
-export const grace = 30_000;
+export const graceMs = 30_000;
 
 /** Milliseconds for which the answers of the Cores count as current. */
-const freshFor = 5_000;
+const freshForMs = 5_000;
 
 const budgetAdvice = "--disable-eviction deletes the pod instead, after the same quorum check";
 
@@ -60,7 +60,7 @@ async function checkReplacement(
     return { pod: name, waiting: `the server can't create its replacement now: ${replacement.detail}` };
   if (replacement.state !== "admitted" || !step.getsAgent || isInjected(replacement.value)) return undefined;
   const advice = `see why with: kubectl stellar-peers explain ${name}`;
-  return { pod: name, waiting: "a new pod would get no agent", giveUp: { grace, advice } };
+  return { pod: name, waiting: "a new pod would get no agent", giveUp: { grace: graceMs, advice } };
 }
 
 /** A budget that awaits a pod on its way back is worth the wait. @throws CommandError for a refusal */
@@ -80,7 +80,7 @@ export function readAnswer(
   );
   return awaited
     ? { pod: name, waiting: `${answer.detail}; ${awaited.name} is not back yet` }
-    : { pod: name, waiting: answer.detail, giveUp: { grace, advice: budgetAdvice } };
+    : { pod: name, waiting: answer.detail, giveUp: { grace: graceMs, advice: budgetAdvice } };
 }
 
 /** Rehearses a restart whose turn has come. Resolves with the reason to wait, if there is one. @throws CommandError */
@@ -98,6 +98,6 @@ export async function rehearseRemoval(
   const objection =
     (await checkReplacement(target, context)) ??
     readAnswer(await requestRemoval(pod, { ...options, dryRun: true }, context), target, survey);
-  if (objection || context.clock.now() - survey.now <= freshFor) return objection;
+  if (objection || context.clock.now() - survey.now <= freshForMs) return objection;
   return { pod: name, waiting: "the API server is slow, so the Cores must be asked again" };
 }

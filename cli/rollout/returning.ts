@@ -9,7 +9,7 @@ import { describeState, isStalled, isUp, neighborsOf, stalledAfterSeconds } from
 import { ownContainers } from "./describeRestart.ts";
 
 /** Milliseconds that a new Core may take to prepare its database before it listens. */
-export const startGrace = 600_000;
+export const startGraceMs = 600_000;
 
 /** True if Core closes ledgers, or is not meant to. */
 export function isCoreWell(validator: Validator): boolean {
@@ -22,7 +22,7 @@ export function isStarting(pod: ClusterPod, now: number): boolean {
     .map(({ name }) => statusOf(pod, name))
     .map((status) => (status?.restartCount ? undefined : status?.state?.running?.startedAt));
   return [pod.metadata.creationTimestamp, ...starts].some(
-    (time) => now - Date.parse(time ?? "") < startGrace,
+    (time) => now - Date.parse(time ?? "") < startGraceMs,
   );
 }
 

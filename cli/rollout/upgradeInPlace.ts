@@ -15,10 +15,10 @@ import type { RolloutContext } from "./RolloutApi.ts";
 import { type Check, waitFor } from "./waitFor.ts";
 
 /** Milliseconds for the kubelet to pull an image and for the agent to become as healthy as the old one. */
-const startTimeout = 300_000;
+const startTimeoutMs = 300_000;
 
 /** Milliseconds for the old agent to run again. */
-const rollbackTimeout = 60_000;
+const rollbackTimeoutMs = 60_000;
 
 /** Makes a patch that a dry run just before has shown to change only the agent. @throws CommandError if it has not */
 async function patchSafely(pod: ClusterPod, change: AgentChange, context: RolloutContext): Promise<void> {
@@ -71,7 +71,7 @@ async function checkNewAgent(
 
 /** Restores the old image, even after Ctrl-C, and describes the result. Never rejects. */
 async function rollBack(pod: ClusterPod, image: string, interrupted: RolloutContext): Promise<string> {
-  const context = { ...interrupted, signal: new AbortController().signal, timeout: rollbackTimeout };
+  const context = { ...interrupted, signal: new AbortController().signal, timeout: rollbackTimeoutMs };
   const name = objectKey(pod);
   context.say(name, `putting ${image} back`);
   const containerOf = (one: ClusterPod): string | undefined => statusOf(one, names.container)?.containerID;
@@ -117,7 +117,7 @@ async function replaceAgent(
     const effect = findSideEffect(pod, before);
     if (effect !== undefined)
       throw new CommandError(`${name}: a policy has also changed ${effect}, which the dry run did not show`);
-    const timeout = context.timeout === Infinity ? startTimeout : context.timeout;
+    const timeout = context.timeout === Infinity ? startTimeoutMs : context.timeout;
     return await waitFor(name, () => checkNewAgent(before, old, context), { ...context, timeout });
   } catch (error) {
     const message = error instanceof Error ? error.message : String(error);

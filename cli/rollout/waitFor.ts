@@ -14,7 +14,7 @@ export interface Waiting {
 export type Check<T> = { readonly done: T } | Waiting;
 
 /** Milliseconds before a progress line repeats with other numbers. */
-const repeatAfter = 15_000;
+const repeatAfterMs = 15_000;
 
 /** Checks every second at first, and every ten seconds in a long wait: Core answers on its main thread. */
 function pauseAfter(waited: number): number {
@@ -47,7 +47,10 @@ export async function waitFor<T>(
     if (now - begun >= timeout)
       throw new CommandError(`${pod}: timed out after ${timeout / 1_000} s: ${waiting}`);
     const shape = `${pod} ${waiting.replaceAll(/\d+/g, "")}`;
-    if (shape !== reported.shape || now - reported.at >= Math.max(repeatAfter, 6 * pauseAfter(now - begun))) {
+    if (
+      shape !== reported.shape ||
+      now - reported.at >= Math.max(repeatAfterMs, 6 * pauseAfter(now - begun))
+    ) {
       reported = { shape, at: now };
       say(pod, `waiting: ${waiting}`);
     }

@@ -6,7 +6,7 @@ import { keptFields } from "./keptFields.ts";
 import { looksLikeCore } from "./looksLikeCore.ts";
 
 /** Milliseconds between two searches of the whole cluster by a command that refreshes. */
-const period = 300_000;
+const periodMs = 300_000;
 
 /** Where and when to search. */
 interface SearchScope {
@@ -44,7 +44,7 @@ export class CoreSearch {
     signal: AbortSignal,
   ): Promise<Observed<readonly ClusterPod[]>> {
     if (namespace !== undefined) return search(api, namespace, signal);
-    if (Math.abs(now - this.#searchedAt) >= period) {
+    if (Math.abs(now - this.#searchedAt) >= periodMs) {
       const found = await search(api, undefined, signal);
       if (found.state !== "seen") return found;
       this.#searchedAt = now;

@@ -1,6 +1,6 @@
 import { annotations, labels, names } from "../../lib/contract/names.ts";
 import { isSnapshotName } from "../../lib/contract/operatorHelpers.ts";
-import { maxLedgerAge } from "../../lib/contract/status/AgentStatus.ts";
+import { maxLedgerAgeSeconds } from "../../lib/contract/status/AgentStatus.ts";
 import { agentVariables } from "../../lib/contract/settings/agentVariables.ts";
 import { type ClusterPod, objectKey } from "../../lib/kube/KubeObject.ts";
 import { changedSettings } from "../../lib/inject/changedSettings.ts";
@@ -20,7 +20,7 @@ import type { StatusObservation } from "./StatusObservation.ts";
 type AnsweringAgent = Extract<AgentStatus, { answers: true }>;
 
 /** In seconds. The kubelet updates mounted files within 60 to 90 seconds. */
-const longDifference = 600;
+const longDifferenceSeconds = 600;
 
 const accessStep =
   "if it is forbidden, run helm upgrade with the same values, which restores the roles; otherwise let the pod reach the API server";
@@ -91,7 +91,7 @@ function viewFindings(
     const detail = `the hash of its validators is ${hash.slice(0, 12)}, but the list's hash is ${listHash.slice(0, 12)}`;
     warn("agent-differs", detail, `try again in a few seconds; if this persists: ${logsOf(pod)}`);
   }
-  if (differs && differs.seconds > longDifference)
+  if (differs && differs.seconds > longDifferenceSeconds)
     warn(
       "mounted-list-differs",
       `for ${Math.round(differs.seconds / 60)} minutes, in ${differs.count} entries`,
@@ -109,7 +109,7 @@ function healthStep(pod: string, reason: string): string {
 }
 
 function healthFindings({ pod, core, planned }: AnsweringAgent, isStarting: boolean): readonly Finding[] {
-  const isRecent = (core.ledgerAgeSeconds ?? Infinity) < maxLedgerAge;
+  const isRecent = (core.ledgerAgeSeconds ?? Infinity) < maxLedgerAgeSeconds;
   // The only validator of its network closes ledgers without any peer.
   const isAlone = core.reason === "isolated" && planned === 0 && isRecent;
   if (isClosing(core) || isAlone) return [];

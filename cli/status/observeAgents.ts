@@ -48,7 +48,7 @@ export type AgentAnswer =
 /** Number of agents queried concurrently. */
 const concurrency = 16;
 
-const deadline = 5_000;
+const deadlineMs = 5_000;
 
 /** With host networking, another pod's agent may own the port. If so, returns that pod's name. */
 function answersFor(answer: unknown, { metadata }: ClusterPod): string | undefined {
@@ -64,7 +64,7 @@ function rightsToAsk(api: AgentApi, signal: AbortSignal): (namespace: string) =>
   const checkAccess = async (namespace: string): Promise<boolean> => {
     const right = { verb: "get", group: "", resource: "pods", subresource: "proxy", namespace };
     try {
-      return await api.may(right, { signal, deadline });
+      return await api.may(right, { signal, deadline: deadlineMs });
     } catch (error) {
       signal.throwIfAborted();
       if (!(error instanceof ApiError)) throw error;
@@ -107,7 +107,10 @@ export async function askForStatus(
   signal: AbortSignal,
 ): Promise<AgentAnswer | NoAnswer> {
   const { namespace = "", name = "" } = pod.metadata;
-  const answer = await asker.ask({ namespace, name, port: agentPort(pod) }, "/status", { signal, deadline });
+  const answer = await asker.ask({ namespace, name, port: agentPort(pod) }, "/status", {
+    signal,
+    deadline: deadlineMs,
+  });
   if (answer.state === "answered") return readAnswer(answer.value, pod);
   const own = answer.failures.find(({ error }) => error.reason === names.agentFailedReason);
   return own

@@ -31,7 +31,7 @@ export interface StatusQuestion {
 }
 
 /** The Lease's renewal period plus a margin, in milliseconds. */
-const renewalWait = defaultElectionTiming.renewPeriod + 1_000;
+const renewalWaitMs = defaultElectionTiming.renewPeriod + 1_000;
 
 class StatusReader {
   readonly skipped: DroppedObject[] = [];
@@ -83,7 +83,7 @@ class StatusReader {
     const first = await read();
     if (first.state !== "seen" || !first.value.spec?.holderIdentity) return { lease: first };
     if (readRenewal(first.value, this.#clock.now()).isRecent) return { lease: first };
-    await this.#clock.sleep(renewalWait, this.#signal);
+    await this.#clock.sleep(renewalWaitMs, this.#signal);
     const lease = await read();
     const { resourceVersion } = first.value.metadata;
     const isLeaseRenewed = lease.state === "seen" && lease.value.metadata.resourceVersion !== resourceVersion;

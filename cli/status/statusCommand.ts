@@ -73,7 +73,7 @@ const options = {
 } as const;
 
 /** Polling interval in milliseconds. */
-const pollInterval = 5_000;
+const pollIntervalMs = 5_000;
 
 interface Files {
   readonly graph: string | undefined;
@@ -107,7 +107,7 @@ async function watch(show: (signal: AbortSignal) => Promise<number>, terminal: T
       const time = describeTime(systemClock.now());
       terminal.stderr(`${time}  ${what}${visibleLine(error.message)}; trying again\n`);
     }
-    await systemClock.sleep(pollInterval, signal).catch(() => undefined);
+    await systemClock.sleep(pollIntervalMs, signal).catch(() => undefined);
   }
   return code;
 }
@@ -146,7 +146,7 @@ async function run(args: readonly string[], terminal: Terminal): Promise<number>
     const text = data ?? renderStatus(status, { wide: format === "wide", problems });
     if (watching && data === undefined) {
       terminal.clear();
-      terminal.stdout(`${describeTime(observation.now)}, refreshing every ${pollInterval / 1000} s\n`);
+      terminal.stdout(`${describeTime(observation.now)}, refreshing every ${pollIntervalMs / 1000} s\n`);
     }
     terminal.stdout(text);
     return verdictCodes[status.verdict];

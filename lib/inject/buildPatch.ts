@@ -8,7 +8,7 @@ import type { Pod } from "./Pod.ts";
 import type { ContainerResources } from "./resources/planResources.ts";
 
 /** Seconds; the kubelet renews the token after 80% of them. */
-const tokenLifetime = 3600;
+const tokenLifetimeSeconds = 3600;
 
 /**
  * The agent's volumes: the list, and a service account token that only the agent mounts. The token also serves pods
@@ -22,7 +22,7 @@ function agentVolumes(peersConfigMap: string): readonly V1Volume[] {
       name: names.tokenVolume,
       projected: {
         sources: [
-          { serviceAccountToken: { path: "token", expirationSeconds: tokenLifetime } },
+          { serviceAccountToken: { path: "token", expirationSeconds: tokenLifetimeSeconds } },
           {
             configMap: {
               name: "kube-root-ca.crt",

@@ -33,7 +33,7 @@ export interface EventRecorderOptions {
 const capacity = 250;
 
 /** Milliseconds before the same Event is written again. */
-const repetition = 3_600_000;
+const repetitionMs = 3_600_000;
 
 /**
  * Events written within that time, at most 2,000 of them in one namespace. Further ones are dropped, because requests
@@ -41,9 +41,9 @@ const repetition = 3_600_000;
  */
 const remembered = 10_000;
 
-const deadline = 5_000;
+const deadlineMs = 5_000;
 
-const idle = 30_000;
+const idleMs = 30_000;
 
 /**
  * Writes Events (events.k8s.io/v1) in the background. Nothing waits for them: if a write fails, the Event is dropped
@@ -82,7 +82,7 @@ export class EventRecorder {
         this.#waiting.release(note.regarding.namespace);
         await this.#write(note, signal);
       }
-      await this.#changed.wait(this.#options.clock, idle, signal);
+      await this.#changed.wait(this.#options.clock, idleMs, signal);
     }
   }
 
@@ -90,7 +90,7 @@ export class EventRecorder {
   #forget(): void {
     const now = this.#options.clock.monotonic();
     for (const [key, { namespace, at }] of this.#written) {
-      if (now - at < repetition) return;
+      if (now - at < repetitionMs) return;
       this.#written.delete(key);
       this.#hourly.release(namespace);
     }
@@ -99,7 +99,7 @@ export class EventRecorder {
   async #write(note: EventNote, signal: AbortSignal): Promise<void> {
     const { api, log } = this.#options;
     try {
-      await api.create<KubeObject>(this.#event(note), { signal, deadline });
+      await api.create<KubeObject>(this.#event(note), { signal, deadline: deadlineMs });
     } catch (error) {
       signal.throwIfAborted();
       log.debug(

@@ -5,7 +5,7 @@ import { ConfigurationError } from "../runtime/ConfigurationError.ts";
 import type { KubeConnection, KubeCredentials } from "./KubeConnection.ts";
 
 /** Milliseconds for which credentials are cached: half of the minute that a rotated token may go unnoticed. */
-const lifetime = 30_000;
+const lifetimeMs = 30_000;
 
 /**
  * A KubeConnection from a KubeConfig. It reloads the configuration for each reading, because client-node caches a
@@ -29,7 +29,8 @@ export class KubeConfigConnection implements KubeConnection {
 
   async credentials(): Promise<KubeCredentials> {
     const now = this.#clock.monotonic();
-    if (!this.#read || now - this.#read.at >= lifetime) this.#read = { at: now, credentials: this.#renew() };
+    if (!this.#read || now - this.#read.at >= lifetimeMs)
+      this.#read = { at: now, credentials: this.#renew() };
     const reading = this.#read;
     try {
       return await reading.credentials;

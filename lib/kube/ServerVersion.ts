@@ -13,9 +13,9 @@ export interface ServerVersionOptions {
   readonly log: Log;
 }
 
-const retry = { initial: 500, maximum: 30_000 };
+const retryMs = { initial: 500, maximum: 30_000 };
 /** Milliseconds between two requests: a control plane may be upgraded while the program runs. */
-const period = 600_000;
+const periodMs = 600_000;
 
 /**
  * The API server's minor version. Retried until known, then refreshed every ten minutes; a failure keeps the last
@@ -39,7 +39,7 @@ export class ServerVersion {
     let failures = 0;
     for (;;) {
       failures = (await this.#refresh(signal)) ? 0 : failures + 1;
-      await clock.sleep(failures === 0 ? period : backoffDelay(retry, failures - 1, random), signal);
+      await clock.sleep(failures === 0 ? periodMs : backoffDelay(retryMs, failures - 1, random), signal);
     }
   }
 

@@ -19,7 +19,7 @@ export interface AdmissionEventsOptions {
 }
 
 /** Milliseconds after which the watch is reopened. */
-const watchAge = 60_000;
+const watchAgeMs = 60_000;
 
 /** Events in one namespace: the rate of a rollout. */
 const namespaceRate = { burst: 30, interval: 2_000 };
@@ -50,7 +50,7 @@ export class AdmissionEvents {
       random,
       collection: { apiVersion: "v1", kind: "Namespace", labelSelector },
       metadataOnly: true,
-      maxAge: watchAge,
+      maxAge: watchAgeMs,
       onChange: () => undefined,
       onFailure: (error) =>
         log.warn(

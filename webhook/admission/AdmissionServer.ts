@@ -23,22 +23,22 @@ export interface AdmissionServerOptions extends ReviewHandlerOptions {
 }
 
 /** Milliseconds for a TLS handshake, the headers and a whole request; the chart makes the API server wait for 3 s. */
-const handshakeTimeout = 5_000;
+const handshakeTimeoutMs = 5_000;
 
-const headersTimeout = 5_000;
+const headersTimeoutMs = 5_000;
 
-const requestTimeout = 10_000;
+const requestTimeoutMs = 10_000;
 
 /** Milliseconds between two checks for connections that are out of time. */
-const timeoutInterval = 1_000;
+const timeoutIntervalMs = 1_000;
 
 /** Seconds. The API server (seen on 1.37) retries after this, until its own timeout for the call. */
-const retryAfter = 1;
+const retryAfterSeconds = 1;
 
 /**
  * Longer than the 90 s after which the API server closes idle connections (Go's default transport): no race with it.
  */
-const keepAliveTimeout = 120_000;
+const keepAliveTimeoutMs = 120_000;
 
 type App = FastifyInstance<Server>;
 
@@ -97,7 +97,7 @@ export class AdmissionServer {
     this.drain();
     const closed = new AbortController();
     const end = (): void => this.#app.server.closeAllConnections();
-    void this.#options.clock.sleep(headersTimeout, closed.signal).then(end, () => undefined);
+    void this.#options.clock.sleep(headersTimeoutMs, closed.signal).then(end, () => undefined);
     await this.#app.close();
     closed.abort();
   }
@@ -107,12 +107,12 @@ export class AdmissionServer {
       ...withoutSchemas,
       https: {
         minVersion: "TLSv1.2",
-        handshakeTimeout,
-        headersTimeout,
-        connectionsCheckingInterval: timeoutInterval,
+        handshakeTimeout: handshakeTimeoutMs,
+        headersTimeout: headersTimeoutMs,
+        connectionsCheckingInterval: timeoutIntervalMs,
       },
-      keepAliveTimeout,
-      requestTimeout,
+      keepAliveTimeout: keepAliveTimeoutMs,
+      requestTimeout: requestTimeoutMs,
       // A request on an open connection still gets its response during close().
       return503OnClosing: false,
       forceCloseConnections: "idle",
@@ -165,6 +165,6 @@ export class AdmissionServer {
 }
 
 function send(reply: FastifyReply, { status, body }: ReviewAnswer): FastifyReply {
-  if (status === 503) reply.header("retry-after", retryAfter);
+  if (status === 503) reply.header("retry-after", retryAfterSeconds);
   return reply.code(status).send(body);
 }

@@ -32,13 +32,13 @@ export interface ParameterLimitsOptions {
 }
 
 /** Milliseconds between two reconciles without an event. */
-const resyncPeriod = 15_000;
+const resyncPeriodMs = 15_000;
 
 /**
  * Bounds of the delay before a reconcile, in milliseconds. Each pod that comes or goes changes a quota, so the delay
  * grows to keep reconciles at a tenth of the time.
  */
-const debounce = { least: 200, most: 2_000 };
+const debounceMs = { least: 200, most: 2_000 };
 
 const fieldManager = "stellar-peer-discovery-limits";
 
@@ -89,9 +89,9 @@ export class ParameterLimits {
     for (;;) {
       const began = clock.monotonic();
       await this.#reconcile(signal);
-      const rest = Math.min(debounce.most, 10 * (clock.monotonic() - began));
-      await changed.wait(clock, resyncPeriod, signal);
-      await clock.sleep(Math.max(debounce.least, rest), signal);
+      const rest = Math.min(debounceMs.most, 10 * (clock.monotonic() - began));
+      await changed.wait(clock, resyncPeriodMs, signal);
+      await clock.sleep(Math.max(debounceMs.least, rest), signal);
     }
   }
 

@@ -22,10 +22,10 @@ interface ReconcilerOptions {
 }
 
 /** Milliseconds between two reconciles without an event. */
-const resyncPeriod = 30_000;
+const resyncPeriodMs = 30_000;
 
 /** Milliseconds to wait for the other events of the same change. */
-const debounce = 50;
+const debounceMs = 50;
 
 /**
  * The provisioner's loop: observe, plan, write, report. It maintains the list and its Lease, and in each enabled
@@ -49,8 +49,8 @@ export class Reconciler {
         const observed = view.observe();
         if (observed) await this.#reconcile(observed, signal);
         const requeueAfter = Math.min(runner.untilNext(), observed ? copiesWaitFor(observed) : Infinity);
-        await changed.wait(clock, Math.min(requeueAfter, resyncPeriod), signal);
-        await clock.sleep(debounce, signal);
+        await changed.wait(clock, Math.min(requeueAfter, resyncPeriodMs), signal);
+        await clock.sleep(debounceMs, signal);
       }
     } finally {
       this.#namespaces = undefined;

@@ -26,7 +26,7 @@ export interface AuthorityStoreOptions {
 }
 
 /** Milliseconds after which the watch of the Secret is reopened. */
-const watchAge = 60_000;
+const watchAgeMs = 60_000;
 
 /**
  * The number of earlier CAs that stay trusted. Replicas serve certificates of a new CA within seconds, so one is
@@ -61,7 +61,7 @@ export class AuthorityStore {
       clock,
       random,
       collection: { apiVersion: "v1", kind: "Secret", ...secret },
-      maxAge: watchAge,
+      maxAge: watchAgeMs,
       onChange,
       onFailure,
     });

@@ -59,7 +59,7 @@ interface CaBundlesOptions {
 }
 
 /** Milliseconds after which the watch of the configuration is reopened. */
-const watchAge = 60_000;
+const watchAgeMs = 60_000;
 
 /** Watches and updates the caBundles, which the API server trusts when it calls this webhook. */
 export class CaBundles {
@@ -75,7 +75,7 @@ export class CaBundles {
         kind: "MutatingWebhookConfiguration",
         name: options.configuration,
       },
-      maxAge: watchAge,
+      maxAge: watchAgeMs,
     });
   }
 

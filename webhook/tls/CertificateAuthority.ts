@@ -48,10 +48,10 @@ async function generatePair(
 }
 
 /** In milliseconds. */
-export const day = 86_400_000;
+export const dayMs = 86_400_000;
 
 /** A CA's validity in milliseconds. */
-export const lifetime = 365 * day;
+export const lifetimeMs = 365 * dayMs;
 
 /**
  * Start of every certificate. The API server refuses one that is not valid yet, and the clock of a replica may be ahead
@@ -71,7 +71,7 @@ export async function issueAuthority(now: number): Promise<SigningPair> {
         name: `CN=stellar-peer-discovery CA ${randomBytes(4).toString("hex")}`,
         keys,
         notBefore,
-        notAfter: new Date(now + lifetime),
+        notAfter: new Date(now + lifetimeMs),
         signingAlgorithm: certificateAlgorithm,
         extensions: [
           new BasicConstraintsExtension(true, 0, true),

@@ -18,7 +18,7 @@ export interface CertificateLoopOptions {
   readonly reconcile: (signal: AbortSignal) => Promise<void>;
 }
 
-const retry = { initial: 250, maximum: 15_000 };
+const retryMs = { initial: 250, maximum: 15_000 };
 
 /** Reconciles when notified and after each period; backs off while the API server fails. */
 export class CertificateLoop {
@@ -57,7 +57,7 @@ export class CertificateLoop {
         signal.throwIfAborted();
         if (!(error instanceof ApiError)) throw error;
         this.failed(error);
-        await clock.sleep(backoffDelay(retry, this.#failures - 1, random), signal);
+        await clock.sleep(backoffDelay(retryMs, this.#failures - 1, random), signal);
       }
     }
   }

@@ -20,7 +20,7 @@ interface MountedCertificatesOptions {
 }
 
 /** Milliseconds between two reads of the files: renewal happens weeks before expiry. */
-const period = 5_000;
+const periodMs = 5_000;
 
 /**
  * Serves a certificate from mounted files. Their issuer, such as cert-manager, also updates the caBundle: this class
@@ -46,7 +46,7 @@ export class MountedCertificates implements CertificateSource {
     for (;;) {
       heartbeat?.beat();
       await this.#reload();
-      await clock.sleep(period, signal);
+      await clock.sleep(periodMs, signal);
     }
   }
 

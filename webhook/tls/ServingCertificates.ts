@@ -33,7 +33,7 @@ interface ServingCertificatesOptions {
 }
 
 /** Milliseconds between two reconciles without a change. */
-const period = 30_000;
+const periodMs = 30_000;
 
 /**
  * Keeps this replica's serving certificate and the configuration's caBundle in step with the shared CA. Rewrites a
@@ -54,7 +54,7 @@ export class ServingCertificates implements CertificateSource {
     this.#options = options;
     this.#loop = new CertificateLoop({
       ...options,
-      period,
+      period: periodMs,
       subject: "the CA or the caBundle",
       reconcile: (signal) => this.#reconcile(signal),
     });

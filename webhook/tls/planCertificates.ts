@@ -1,5 +1,5 @@
 import { X509Certificate } from "node:crypto";
-import { type CertificateAuthority, day, lifetime, type ServingLeaf } from "./CertificateAuthority.ts";
+import { type CertificateAuthority, dayMs, lifetimeMs, type ServingLeaf } from "./CertificateAuthority.ts";
 
 interface CertificateLife {
   /** Milliseconds since 1970. */
@@ -15,14 +15,14 @@ interface CertificateLife {
 export function certificateLife(certificate: string): CertificateLife {
   const { validFromDate, validToDate } = new X509Certificate(certificate);
   const notAfter = validToDate.getTime();
-  const life = Math.min(notAfter - validFromDate.getTime(), lifetime);
+  const life = Math.min(notAfter - validFromDate.getTime(), lifetimeMs);
   return { notAfter, renewAt: notAfter - life / 3 };
 }
 
 type AuthorityPlan = "keep" | "stage" | "promote";
 
 /** Milliseconds for which the next CA is in every caBundle before it signs, so that each replica sees it in time. */
-const staged = day;
+const stagedMs = dayMs;
 
 /**
  * Rotates the CA in two steps, each one update of the Secret. After two thirds of its life, the next CA is staged and
@@ -30,7 +30,7 @@ const staged = day;
  * does not trust. `now` is in milliseconds since 1970.
  */
 export function planAuthority({ signing, next }: CertificateAuthority, now: number): AuthorityPlan {
-  if (next && now >= certificateLife(next.certificate).notAfter - lifetime + staged) return "promote";
+  if (next && now >= certificateLife(next.certificate).notAfter - lifetimeMs + stagedMs) return "promote";
   return !next && now >= certificateLife(signing.certificate).renewAt ? "stage" : "keep";
 }
 

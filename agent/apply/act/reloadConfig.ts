@@ -2,7 +2,7 @@ import type { CoreHistory } from "../history/CoreHistory.ts";
 import type { ActOptions } from "./ActOptions.ts";
 
 /** Milliseconds of failed reloads before the agent writes an Event. */
-const longFailing = 600_000;
+const longFailingMs = 600_000;
 
 /** Asks Core for a config-reload. `mounted` has the addresses that Core will read. */
 export async function reloadConfig(
@@ -31,7 +31,7 @@ export async function reloadConfig(
     return;
   }
   history.reloadError = `config-reload: ${result.reason}, ${result.detail}`;
-  if (now - (history.reloadFailingSince ?? now) >= longFailing) {
+  if (now - (history.reloadFailingSince ?? now) >= longFailingMs) {
     const note = `Core's config-reload has failed for over ten minutes, last error: ${history.reloadError}`;
     events?.record({ type: "Warning", reason: "ReloadFailing", action: "Reload", note });
   }

@@ -6,7 +6,7 @@ import { hashAddresses } from "../../../lib/contract/renderPeers.ts";
 import type { Clock } from "../../../lib/runtime/Clock.ts";
 import type { Log } from "../../../lib/runtime/Log.ts";
 import type { MountedDocument } from "../../files/MountedList.ts";
-import { freshFor, type PeerView, type PeerViewReader } from "../../PeerView.ts";
+import { freshForMs, type PeerView, type PeerViewReader } from "../../PeerView.ts";
 import { choosePeers, type ChosenPeers, type ViewCandidate } from "./choosePeers.ts";
 import { compareLists, listsDiffer } from "./compareLists.ts";
 import { rememberLast } from "./rememberLast.ts";
@@ -24,13 +24,13 @@ interface PeerSelectionOptions {
 }
 
 /** Milliseconds for which a stale view stays in use: after a pause of the process, confirming it takes 5 s. */
-const staleGrace = 10_000;
+const staleGraceMs = 10_000;
 
 /** Milliseconds after the start to wait for a first view. */
-const firstViewWait = 10_000;
+const firstViewWaitMs = 10_000;
 
 /** Milliseconds between two checks for a fresh view. */
-const recheck = 5_000;
+const recheckMs = 5_000;
 
 /** Chooses the peers to use, and logs when their source changes. */
 export class PeerSelection {
@@ -84,10 +84,10 @@ export class PeerSelection {
 
   /** Milliseconds until the choice may change without any event. */
   changesIn(): number {
-    if (!this.#chosen) return Math.min(recheck, this.#firstViewIn() || recheck);
-    if (this.#chosen.source !== "picture") return recheck;
+    if (!this.#chosen) return Math.min(recheckMs, this.#firstViewIn() || recheckMs);
+    if (this.#chosen.source !== "picture") return recheckMs;
     const { view } = this.#options;
-    return Math.max(0, this.#staleSince === undefined ? freshFor - view.age() : this.#graceLeft());
+    return Math.max(0, this.#staleSince === undefined ? freshForMs - view.age() : this.#graceLeft());
   }
 
   status(): PeerSelectionStatus {
@@ -123,7 +123,7 @@ export class PeerSelection {
     if (!current || hash === undefined) return undefined;
     const peers = this.#peersOf(current);
     const [now, age] = [clock.monotonic(), view.age()];
-    if (age < freshFor) this.#staleSince = undefined;
+    if (age < freshForMs) this.#staleSince = undefined;
     else this.#staleSince ??= now;
     const fresh = this.#staleSince === undefined || this.#graceLeft() > 0;
     const { omissions, podAddresses } = current;
@@ -148,13 +148,13 @@ export class PeerSelection {
   /** Milliseconds for which a stale view stays in use. */
   #graceLeft(): number {
     const now = this.#options.clock.monotonic();
-    return (this.#staleSince ?? now) + staleGrace - now;
+    return (this.#staleSince ?? now) + staleGraceMs - now;
   }
 
   #firstViewIn(): number {
     const { clock, view } = this.#options;
     if (view.hasFailed()) return 0;
-    return Math.max(0, this.#startedAt + firstViewWait - clock.monotonic());
+    return Math.max(0, this.#startedAt + firstViewWaitMs - clock.monotonic());
   }
 
   #compare(view: ViewCandidate | undefined): void {

@@ -18,11 +18,11 @@ export interface DialRecord {
 export type Attempts = Pick<DialRecord, "attempts" | "lastAt">;
 
 /** In milliseconds. Core gives up on a silent peer after 5 s (Peer::recurrentTimerExpired, v27.1.0). */
-const dialTimeout = 10_000;
+const dialTimeoutMs = 10_000;
 
 /** True if these attempts should have led to a connection by now. */
 export function haveFailed({ attempts, lastAt }: Attempts, now: number): boolean {
-  return attempts > 1 || now - lastAt >= dialTimeout;
+  return attempts > 1 || now - lastAt >= dialTimeoutMs;
 }
 
 export interface ReloadRecord {
@@ -36,13 +36,13 @@ export interface ReloadRecord {
 }
 
 /** In milliseconds. A validator's address is known some seconds before its Core listens. */
-const dialRetry = { initial: 1_000, maximum: 600_000 };
-const reloadRetry = { initial: 30_000, maximum: 600_000 };
+const dialRetryMs = { initial: 1_000, maximum: 600_000 };
+const reloadRetryMs = { initial: 30_000, maximum: 600_000 };
 /**
  * Milliseconds for which a connection must hold before the peer's backoff is reset. Core drops a peer that
  * authenticates but then stays silent after 60 s (PEER_SEND_MODE_IDLE_TIMEOUT in src/overlay/Peer.h, v27.1.0).
  */
-const resetAfter = 70_000;
+const resetAfterMs = 70_000;
 const untried: ReloadRecord = {
   state: "untried",
   mounted: undefined,
@@ -117,7 +117,7 @@ export class CoreAttempts {
     const made = { attempts: attempts + 1, lastAt: now };
     if (now < nextAt) this.#dials.set(peerString, { ...made, early: early + 1, nextAt });
     else {
-      const delay = backoffDelay(dialRetry, attempts - early, this.#random);
+      const delay = backoffDelay(dialRetryMs, attempts - early, this.#random);
       this.#dials.set(peerString, { ...made, early, nextAt: now + delay });
     }
   }
@@ -129,7 +129,7 @@ export class CoreAttempts {
 
   reloaded(mounted: string, state: Exclude<ReloadState, "untried">, now: number): void {
     const { failures } = this.#reload;
-    const nextAt = now + backoffDelay(reloadRetry, failures, this.#random);
+    const nextAt = now + backoffDelay(reloadRetryMs, failures, this.#random);
     this.#reload = { state, mounted, failures: state === "accepted" ? 0 : failures + 1, lastAt: now, nextAt };
   }
 
@@ -137,7 +137,7 @@ export class CoreAttempts {
   prune(planned: ReadonlySet<string>, authenticated: ReadonlySet<string>, now: number): void {
     for (const [peerString, dial] of this.#dials) {
       const connectedSince = authenticated.has(peerString) ? (dial.connectedSince ?? now) : undefined;
-      const held = connectedSince !== undefined && now - connectedSince >= resetAfter;
+      const held = connectedSince !== undefined && now - connectedSince >= resetAfterMs;
       if (!planned.has(peerString) || held) this.#dials.delete(peerString);
       else if (connectedSince !== dial.connectedSince)
         this.#dials.set(peerString, { ...dial, connectedSince });

@@ -77,10 +77,10 @@ interface Listing {
 }
 
 /** Milliseconds after which a connection is known to be alive. Dead ones lasted 68 to 140 s (measured, 27.1.0). */
-const survival = 300_000;
+const survivalMs = 300_000;
 
 /** Seconds by which Core's age of a connection may lag: it is rounded down, and read a moment earlier. */
-const ageTolerance = 3;
+const ageToleranceSeconds = 3;
 
 /** The share of the agent's time that Core's clock counts at least. */
 const slowestRate = 0.85;
@@ -115,7 +115,7 @@ export class StaleConnections {
   readonly #options: StaleOptions;
   /** By node id. */
   readonly #origins = new Map<string, Origin>();
-  readonly #departed = new DepartedPods(survival);
+  readonly #departed = new DepartedPods(survivalMs);
   /** Planned validators of the agent's namespace without a connection, as of the last reconcile. */
   #unconnected: readonly AnyPeer[] = [];
   #current: readonly StaleConnection[] = [];
@@ -257,7 +257,7 @@ export class StaleConnections {
 
 /** False if the connection has replaced the origin's, which had the same node id. */
 function isOrigin({ address, ageSeconds = 0, seenAt }: Origin, connection: CorePeer, now: number): boolean {
-  const leastAge = Math.max(ageSeconds, (slowestRate * (now - seenAt)) / 1_000 - ageTolerance);
+  const leastAge = Math.max(ageSeconds, (slowestRate * (now - seenAt)) / 1_000 - ageToleranceSeconds);
   return connection.address === address && (connection.ageSeconds ?? Infinity) >= leastAge;
 }
 
@@ -270,7 +270,7 @@ function questionOf(id: string, { seenAt }: Origin, address: string, { passphras
 function isAlive(found: StaleConnection, listing: Listing, sinceLeft: number): boolean {
   const { connection, successor, verdict } = found;
   if (successor && podAddressOf(successor, listing) === connection.address) return true;
-  return verdict === "duplicate" ? !isTwoPods(found) : sinceLeft >= survival;
+  return verdict === "duplicate" ? !isTwoPods(found) : sinceLeft >= survivalMs;
 }
 
 /** Two addresses of another cluster, or two advertised ones, may lead to one Core. */

@@ -1,4 +1,4 @@
-import { type CoreInfo, maxLedgerAge } from "../../../lib/contract/status/AgentStatus.ts";
+import { type CoreInfo, maxLedgerAgeSeconds } from "../../../lib/contract/status/AgentStatus.ts";
 import { knownPassphrases } from "../../../lib/contract/networks.ts";
 import {
   type AbleReason,
@@ -34,7 +34,7 @@ export type Health =
 /** Number of the genesis ledger, which is never closed. */
 const genesis = 1;
 /** Minimum milliseconds between the two checks of a proof. */
-const proofSpan = 1_000;
+const proofSpanMs = 1_000;
 
 function waiting(reason: WaitingReason, detail: string = waitingReasons[reason]): Health {
   return { verdict: "waiting", reason, detail, proof: undefined };
@@ -78,7 +78,7 @@ export function isSelfSufficient({
   ledgerNumber,
   state,
 }: CoreInfo): boolean {
-  const isClosing = ledgerNumber > genesis && ledgerAgeSeconds < maxLedgerAge;
+  const isClosing = ledgerNumber > genesis && ledgerAgeSeconds < maxLedgerAgeSeconds;
   return authenticatedPeers === 0 && state === "Synced!" && isClosing;
 }
 
@@ -87,11 +87,11 @@ function checkHealthy(info: CoreInfo, previous: HealthProof | undefined, now: nu
   if (info.authenticatedPeers === 0) return able("isolated", `Core is ${info.state} without any peer`);
   if (info.state !== "Synced!") return able("not-synced", `Core's state is ${info.state}`);
   if (info.ledgerNumber <= genesis) return able("no-ledger");
-  if (info.ledgerAgeSeconds >= maxLedgerAge)
+  if (info.ledgerAgeSeconds >= maxLedgerAgeSeconds)
     return able("ledger-old", `Core's last ledger closed ${info.ledgerAgeSeconds} s ago`);
   const kept = previous?.startedOn === info.startedOn ? previous : undefined;
   const proof = kept ?? { startedOn: info.startedOn, since: now, ledger: info.ledgerNumber };
-  if (now - proof.since < proofSpan || info.ledgerNumber <= proof.ledger)
+  if (now - proof.since < proofSpanMs || info.ledgerNumber <= proof.ledger)
     return able("proving", `waiting for the ledger after ${proof.ledger}`, proof);
   const detail = `${info.state} at ledger ${info.ledgerNumber} with ${info.authenticatedPeers} peers`;
   return { verdict: "healthy", reason: "healthy", detail, proof };

@@ -17,34 +17,34 @@ export interface DelayInput {
 }
 
 /** Minimum milliseconds between two reconciles, and so between two steps. */
-export const minDelay = 100;
+export const minDelayMs = 100;
 
-const steady = 30_000;
+const steadyDelayMs = 30_000;
 
-const waiting = 5_000;
+const waitingDelayMs = 5_000;
 
-const proving = 2_000;
+const provingDelayMs = 2_000;
 
 /** Core begins to fill its outbound slots 2 s after its start, however long that took (OverlayManagerImpl::start). */
-const starting = 1_000;
+const startingDelayMs = 1_000;
 
 const startingReasons: ReadonlySet<string> = new Set(["unreachable", "booting"]);
 
 /** Milliseconds of reconciles with the same reason before they slow down. Most Cores recover sooner. */
-const slowAfter = 60_000;
+const slowAfterMs = 60_000;
 
 function waitDelay(waitingFor: string, { isCrowded = false, streak }: DelayInput): number {
-  if (waitingFor === "proving") return proving;
-  if (startingReasons.has(waitingFor)) return starting;
+  if (waitingFor === "proving") return provingDelayMs;
+  if (startingReasons.has(waitingFor)) return startingDelayMs;
   // Out of sync, Core drops a random outbound peer each minute (OverlayManagerImpl::tick, v27.1.0).
-  if (isCrowded) return waiting;
-  return Math.min(steady, waiting * 1.5 ** Math.max(0, streak - slowAfter / waiting));
+  if (isCrowded) return waitingDelayMs;
+  return Math.min(steadyDelayMs, waitingDelayMs * 1.5 ** Math.max(0, streak - slowAfterMs / waitingDelayMs));
 }
 
 /**
  * Milliseconds after which a requested handshake is normally complete: 0.2 s (19.0.1; 27.1.0: 0.05 s) plus a margin.
  */
-const handshake = 225;
+const handshakeMs = 225;
 
 /** A refused peer stays `unreached` while Core tries it again. Only its `direction` shows that connection. */
 function isHandshaking({ direction, state }: PeerStatus): boolean {
@@ -53,9 +53,9 @@ function isHandshaking({ direction, state }: PeerStatus): boolean {
 
 /** Milliseconds until the next reconcile of a pending handshake. */
 function settleDelay(sinceAction: number): number {
-  if (sinceAction < handshake) return Math.max(minDelay, handshake - sinceAction);
-  if (sinceAction < 2_000) return minDelay;
-  return sinceAction < 10_000 ? 1_000 : waiting;
+  if (sinceAction < handshakeMs) return Math.max(minDelayMs, handshakeMs - sinceAction);
+  if (sinceAction < 2_000) return minDelayMs;
+  return sinceAction < 10_000 ? 1_000 : waitingDelayMs;
 }
 
 /**
@@ -65,12 +65,12 @@ function settleDelay(sinceAction: number): number {
  */
 export function decideDelay(input: DelayInput): number {
   const { step, waitingFor, peers, sinceAction } = input;
-  if (step.do !== "nothing") return minDelay;
+  if (step.do !== "nothing") return minDelayMs;
   const settling = peers.some((peer) => peer.planned && isHandshaking(peer));
-  const delays = [steady, step.dueIn];
+  const delays = [steadyDelayMs, step.dueIn];
   if (settling) delays.push(settleDelay(sinceAction));
   if (waitingFor !== undefined) delays.push(waitDelay(waitingFor, input));
-  return Math.max(minDelay, Math.min(...delays));
+  return Math.max(minDelayMs, Math.min(...delays));
 }
 
 /** When the next reconcile is due, and how long Core has been in its present state. */

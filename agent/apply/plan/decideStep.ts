@@ -25,14 +25,14 @@ export type Step =
   | { readonly do: "nothing"; readonly dueIn: number };
 
 /** Maximum backoff in milliseconds while Core is not healthy and lacks half of its planned peers. */
-const eagerRetry = 5_000;
+const eagerRetryMs = 5_000;
 
 /** Milliseconds until the peer may be dialed; 0 or less if it may be dialed now. */
 function waitOf(peer: DialAddress, { verdict, planned, missing, attempts, now }: StepInput): number {
   const record = attempts.dial(peer.peerString);
   if (!record || peer.isFallback) return 0;
   const isInNeed = verdict === "able" && 2 * missing.length >= planned;
-  return Math.min(record.nextAt, isInNeed ? record.lastAt + eagerRetry : Infinity) - now;
+  return Math.min(record.nextAt, isInNeed ? record.lastAt + eagerRetryMs : Infinity) - now;
 }
 
 /**

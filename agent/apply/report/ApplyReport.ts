@@ -24,7 +24,7 @@ interface ReportOptions {
 const maxListed = 20;
 
 /** Milliseconds between two reports of a claimed address: other tenants control how often their claims change. */
-const claimsPause = 600_000;
+const claimsPauseMs = 600_000;
 
 function list(addresses: readonly string[]): string {
   const more = addresses.length - maxListed;
@@ -124,7 +124,7 @@ export class ApplyReport {
   }
 
   #reportClaimants({ claimants }: Peering, now: number): void {
-    if (now - this.#claimedAt < claimsPause) return;
+    if (now - this.#claimedAt < claimsPauseMs) return;
     const claimed = list(claimants.map(({ namespace, name }) => `${namespace}/${name}`));
     if (!this.#reported.changed("claimants", claimed) || claimants.length === 0) return;
     this.#claimedAt = now;

@@ -15,7 +15,7 @@ interface Warning {
 }
 
 /** Milliseconds for which a problem must last. A new pod is listed, and its peers listen, only after a moment. */
-const grace = 10_000;
+const graceMs = 10_000;
 
 function warningsOf({
   noPeers,
@@ -65,7 +65,7 @@ export class ProblemLog {
     const dueAt = new Map<string, number>();
     for (const { event, message, subject } of warningsOf(problems)) {
       const key = `${event} ${subject}`;
-      const due = this.#dueAt.get(key) ?? now + grace;
+      const due = this.#dueAt.get(key) ?? now + graceMs;
       if (due <= now) this.#log.warn({ event, subject }, message);
       dueAt.set(key, due <= now ? Infinity : due);
     }

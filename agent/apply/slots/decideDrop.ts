@@ -46,7 +46,7 @@ export type DropDecision =
   | { readonly drop?: undefined; readonly reason: NoDropReason };
 
 /** Milliseconds for which a refusal counts as evidence. */
-export const evidenceLifetime = 15_000;
+export const evidenceLifetimeMs = 15_000;
 
 /** A younger connection may not have seen a ledger yet. */
 const provingSeconds = 6;
@@ -92,7 +92,7 @@ function makeRoom(input: FullSlots): DropDecision {
   const [victim] = spares.toSorted(leastGivingFirst(contributions, input.isOutOfSync));
   if (!victim) return { reason: "needed" };
   // A connection that is less than a second old may have brought nothing yet.
-  const isOutdated = outbound.length < slots || input.sinceLast > evidenceLifetime || victim.ageSeconds < 1;
+  const isOutdated = outbound.length < slots || input.sinceLast > evidenceLifetimeMs || victim.ageSeconds < 1;
   if (isOutdated || input.isUnsettled) return { reason: "waiting" };
   const bystanders = others
     .filter((peer) => peer !== victim)

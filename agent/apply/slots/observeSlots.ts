@@ -4,7 +4,7 @@ import { type CoreApi, type CorePeer, isOutbound } from "../../core/CoreApi.ts";
 import type { CoreHistory } from "../history/CoreHistory.ts";
 import { isRefused, validatorKey } from "../identify/PeerTarget.ts";
 import type { Snapshot } from "../Snapshot.ts";
-import { evidenceLifetime } from "./decideDrop.ts";
+import { evidenceLifetimeMs } from "./decideDrop.ts";
 import type { Trial, TrialEvidence } from "./history/judgeTrial.ts";
 import type { SlotSample } from "./history/Refusals.ts";
 import type { SlotHistory } from "./history/SlotHistory.ts";
@@ -97,7 +97,7 @@ export async function observeSlots(
   const mayDrop = refused.some(({ peer }) => {
     const { cause, lastAt = -Infinity } = refusals.get(peer.peerString) ?? {};
     return (
-      cause === "slots-full" && now - lastAt <= evidenceLifetime && !dropBackoff.of(validatorKey(peer), now)
+      cause === "slots-full" && now - lastAt <= evidenceLifetimeMs && !dropBackoff.of(validatorKey(peer), now)
     );
   });
   if (mayDrop && dropSettingOf(settings) === "auto") await sampleMessages(options, slots, signal);

@@ -5,7 +5,7 @@ import { isOutbound } from "../../core/CoreApi.ts";
 import { isRefused, type PeerTarget, validatorKey } from "../identify/PeerTarget.ts";
 import { type StaleConnection, staleConnectionOf } from "../identify/StaleConnections.ts";
 import type { Snapshot } from "../Snapshot.ts";
-import { decideDrop, type DropDecision, evidenceLifetime } from "./decideDrop.ts";
+import { decideDrop, type DropDecision, evidenceLifetimeMs } from "./decideDrop.ts";
 import { describeOutbound } from "./describeOutbound.ts";
 import type { Refusal } from "./history/Refusals.ts";
 import { lacksQuorum } from "./lacksQuorum.ts";
@@ -24,13 +24,13 @@ interface DropPlan {
 type Assessment = SlotStep | PeerRefusal | undefined;
 
 /** Milliseconds after Core's start in which others may still hold a dead connection with its former pod. */
-const staleWindow = 150_000;
+const staleWindowMs = 150_000;
 
 /** Seconds after a new connection in which a drop waits for other tenants' node ids. They must not delay it for good. */
-const tenantsTurn = 7;
+const tenantsTurnSeconds = 7;
 
 /** Milliseconds between reconciles: while a drop is near or may have to be undone, and while a connection may end at any time. */
-const pace = { near: 500, following: 2_000 };
+const paceMs = { near: 500, following: 2_000 };
 
 /** `backoff`: milliseconds until the next drop is allowed. */
 function makeRefusal(reason: RefusalReason, noDrop?: NoDropReason, backoff = 0): PeerRefusal {
@@ -88,7 +88,7 @@ function assessStale({ connection, verdict }: StaleConnection, peer: AnyPeer, in
 }
 
 function remoteReason({ snapshot: { core }, wallTime }: SlotsInput): RefusalReason {
-  const isRecent = core.info.ok && wallTime - Date.parse(core.info.value.startedOn) < staleWindow;
+  const isRecent = core.info.ok && wallTime - Date.parse(core.info.value.startedOn) < staleWindowMs;
   return isRecent ? "remote-stale" : "remote-refuses";
 }
 
@@ -114,7 +114,9 @@ function decideRoom(
   const knowsAll = asksAll(snapshot) && !hasStranger && unidentified.every(({ peer }) => isOwn(peer));
   const known = { peers: [], ...peering.chosen, knowsAll, nodeIds: roster.nodeIds.values() };
   const outbound = describeOutbound(core.connections, known, targets, (id) => droppedPeers.isSpared(id));
-  const hasNewcomer = outbound.some(({ ageSeconds, isListed }) => !isListed && ageSeconds < tenantsTurn);
+  const hasNewcomer = outbound.some(
+    ({ ageSeconds, isListed }) => !isListed && ageSeconds < tenantsTurnSeconds,
+  );
   const awaitsId = unidentified.some(({ peer }) => hasNewcomer || isOwn(peer));
   const isDialing = target.connection !== undefined || refusal.cause !== "slots-full";
   // One ledger does not show yet whom a Core depends on that has just found its quorum.
@@ -165,10 +167,12 @@ function assessRefused(target: PeerTarget, isHeld: boolean, input: SlotsInput): 
 function dueIn(refusals: DropPlan["refusals"], { history, now, snapshot }: SlotsInput): number {
   const { dropBackoff, droppedPeers } = history.slots;
   const isNear = ([peerString, { noDrop }]: [string, PeerRefusal]): boolean =>
-    noDrop === "waiting" && now - (history.slots.refusals.get(peerString)?.lastAt ?? now) <= evidenceLifetime;
-  if (dropBackoff.isWaiting || droppedPeers.recent.length > 0 || [...refusals].some(isNear)) return pace.near;
+    noDrop === "waiting" &&
+    now - (history.slots.refusals.get(peerString)?.lastAt ?? now) <= evidenceLifetimeMs;
+  if (dropBackoff.isWaiting || droppedPeers.recent.length > 0 || [...refusals].some(isNear))
+    return paceMs.near;
   const mayEnd = snapshot.stale.some(({ verdict }) => verdict === "dead");
-  return mayEnd || dropBackoff.isFollowing ? pace.following : Infinity;
+  return mayEnd || dropBackoff.isFollowing ? paceMs.following : Infinity;
 }
 
 /** Applies decideDrop to each stale connection and then to each refused peer. Returns the first drop that is due. `held`: the peerStrings that must not be dialed yet. */

@@ -123,7 +123,7 @@ export interface MountedStatus {
 }
 
 /** In seconds. Core closes a ledger about every 5 s; it is not healthy once its last ledger is this old. */
-export const maxLedgerAge = 15;
+export const maxLedgerAgeSeconds = 15;
 
 /** The parts of Core's `/info` that the agent uses. */
 export interface CoreInfo {
@@ -155,7 +155,7 @@ export function isStalled({
   ledgerAgeSeconds,
   state,
 }: Pick<CoreInfo, "ledgerAgeSeconds" | "state">): boolean {
-  return ledgerAgeSeconds >= maxLedgerAge && state !== "Catching up";
+  return ledgerAgeSeconds >= maxLedgerAgeSeconds && state !== "Catching up";
 }
 
 /** Who Core is and whom it trusts, from its `/quorum`. */

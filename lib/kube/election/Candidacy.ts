@@ -21,7 +21,7 @@ export interface Acquisition {
 type Attempt = Extract<ElectionDecision, { readonly action: "take" }> | { readonly action: "create" };
 
 /** Backoff in milliseconds while the API fails. */
-const retry = { initial: 1000, maximum: 15_000 };
+const retryMs = { initial: 1000, maximum: 15_000 };
 /** This many conflicts in a row are retried at once; further ones wait for the backoff. */
 const quickConflicts = 3;
 
@@ -128,7 +128,7 @@ export class Candidacy {
   }
 
   async #backOff(retryAfter: number | undefined, signal: AbortSignal): Promise<void> {
-    const delay = backoffDelay(retry, this.#failures, this.#options.random);
+    const delay = backoffDelay(retryMs, this.#failures, this.#options.random);
     await sleepWithHeartbeat(Math.max(delay, retryAfter ?? 0), this.#options, signal);
   }
 }

@@ -32,7 +32,7 @@ export interface StandbyOptions {
 export type StandbyEnd = "chosen" | "unrenewed";
 
 /** Milliseconds between two checks. */
-const period = 60_000;
+const periodMs = 60_000;
 
 /** The Lease at one check. Times are in monotonic milliseconds. */
 interface Reading {
@@ -83,12 +83,12 @@ export class Standby {
   async run(signal: AbortSignal): Promise<StandbyEnd> {
     const { clock, random, isCandidate } = this.#options;
     this.#last = undefined;
-    let next = clock.monotonic() + random.next() * period;
+    let next = clock.monotonic() + random.next() * periodMs;
     for (;;) {
       await this.#sleep(next - clock.monotonic(), signal);
       if (isCandidate()) return "chosen";
       if (await this.#isUnrenewed(signal)) return "unrenewed";
-      next = Math.max(next + period, clock.monotonic(), this.#notBefore);
+      next = Math.max(next + periodMs, clock.monotonic(), this.#notBefore);
     }
   }
 

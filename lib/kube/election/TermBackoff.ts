@@ -3,10 +3,10 @@ import type { Random } from "../../runtime/Random.ts";
 import { StepDownError } from "./StepDownError.ts";
 import type { TermEnd } from "./TermEnd.ts";
 
-const retry = { initial: 1000, maximum: 15_000 };
+const retryMs = { initial: 1000, maximum: 15_000 };
 
 /** Milliseconds of leading after which the backoff starts over. */
-const stableTerm = 60_000;
+const stableTermMs = 60_000;
 
 /** Delays a leader whose work ended or failed before it tries to lead again. */
 export class TermBackoff {
@@ -22,8 +22,8 @@ export class TermBackoff {
    * milliseconds.
    */
   delay(end: TermEnd, lasted: number): number {
-    if (lasted >= stableTerm) this.#failedTerms = 0;
-    const delay = backoffDelay(retry, this.#failedTerms, this.#random);
+    if (lasted >= stableTermMs) this.#failedTerms = 0;
+    const delay = backoffDelay(retryMs, this.#failedTerms, this.#random);
     this.#failedTerms += 1;
     const stepsDown = end.reason === "failed" && end.error instanceof StepDownError;
     return stepsDown ? Math.max(delay, end.error.milliseconds) : delay;

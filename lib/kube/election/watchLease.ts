@@ -18,7 +18,7 @@ interface WatchLeaseOptions {
 }
 
 /** Milliseconds that a watch of the Lease lasts. It can be long, because each renewal shows that the watch works. */
-const watchLifetime = 3_600_000;
+const watchLifetimeMs = 3_600_000;
 
 /** After this many lease durations without an event, the leader is gone or the watch is dead: reopen it. */
 const longestSilence = 2;
@@ -32,7 +32,7 @@ export async function watchLease(options: WatchLeaseOptions, signal: AbortSignal
     random,
     collection: { apiVersion: "coordination.k8s.io/v1", kind: "Lease", ...lease },
     maxAge: longestSilence * timing.leaseDuration,
-    watchDuration: () => watchLifetime,
+    watchDuration: () => watchLifetimeMs,
     maxSilence: longestSilence * timing.leaseDuration,
     relistOnFailure: true,
     onChange: () => onChange([...reflector.items().values()][0]),

@@ -16,9 +16,9 @@ import {
 } from "./Transport.ts";
 
 /** Milliseconds between pings, and before one counts as lost. A dead connection is closed within 15 s. */
-const pingInterval = 10_000;
+const pingIntervalMs = 10_000;
 
-const pingTimeout = 5_000;
+const pingTimeoutMs = 5_000;
 
 /**
  * One HTTP/2 connection over a socket that negotiated it. It sends pings while open, and closes when one is lost.
@@ -91,7 +91,7 @@ export class Http2Transport implements Transport {
   async #pingOn(): Promise<void> {
     try {
       for (;;) {
-        await this.#clock.sleep(pingInterval, this.#ended.signal);
+        await this.#clock.sleep(pingIntervalMs, this.#ended.signal);
         await this.#ping();
       }
     } catch {
@@ -107,7 +107,7 @@ export class Http2Transport implements Transport {
       // Also called with an error: a session that closes gracefully cancels its pings, and continues until its last
       // request has ended. A lost ping calls nothing.
       this.#session.ping(() => answered.abort());
-      await this.#clock.sleep(pingTimeout, either);
+      await this.#clock.sleep(pingTimeoutMs, either);
       this.#session.destroy(new Error("the connection no longer answers"), constants.NGHTTP2_CANCEL);
     } catch {
       // The ping was answered, or the connection has ended.

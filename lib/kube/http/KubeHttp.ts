@@ -48,7 +48,7 @@ interface Attempt {
   readonly signal: AbortSignal;
 }
 
-export const defaultDeadline = 10_000;
+export const defaultDeadlineMs = 10_000;
 
 const refusalBounds = { bytes: 2 * 1024 * 1024, values: 10_000 };
 
@@ -147,7 +147,7 @@ export class KubeHttp {
     work: (attempt: Attempt) => Promise<T>,
   ): Promise<T> {
     const { clock, connection } = this.#options;
-    const deadline = this.#options.requestTimeout ?? options.deadline ?? defaultDeadline;
+    const deadline = this.#options.requestTimeout ?? options.deadline ?? defaultDeadlineMs;
     const signedIn = connection.interactive ? await connection.credentials() : undefined;
     try {
       return await withDeadline(clock, deadline, options.signal, async (signal) =>

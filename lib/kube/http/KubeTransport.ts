@@ -24,13 +24,13 @@ interface Line {
 const ignored = (): void => undefined;
 
 /** Milliseconds for TCP and TLS. A call's own deadline only limits that call's wait. */
-const openDeadline = 10_000;
+const openDeadlineMs = 10_000;
 
 /** Milliseconds without a good answer after which another connection is tried. */
-const longestWait = 30_000;
+const longestWaitMs = 30_000;
 
 /** Minimum age in milliseconds of a connection that is replaced for its errors, because a new one may not help. */
-const shortestUse = 60_000;
+const shortestUseMs = 60_000;
 
 /** How often a refused request is sent again: at once at first, then with pauses from 50 ms to 1.6 s. */
 const promptResends = 2;
@@ -107,7 +107,7 @@ export class KubeTransport {
   }
 
   #open(tls: TlsMaterial): Line {
-    const opening = withDeadline(this.#clock, openDeadline, this.#closed.signal, async (signal) => {
+    const opening = withDeadline(this.#clock, openDeadlineMs, this.#closed.signal, async (signal) => {
       const target = { server: this.#server, tls };
       const socket = await openTls(target, signal);
       if (socket.alpnProtocol === "h2")
@@ -135,7 +135,7 @@ export class KubeTransport {
 
 function isUsable({ openedAt, transport, waitingSince }: Line, now: number): boolean {
   if (transport instanceof Http2Transport && transport.closed()) return false;
-  return now - waitingSince < longestWait || now - openedAt < shortestUse;
+  return now - waitingSince < longestWaitMs || now - openedAt < shortestUseMs;
 }
 
 function aborting<T>(work: Promise<T>, signal: AbortSignal): Promise<T> {

@@ -25,7 +25,7 @@ const plainReasons: Readonly<Record<number, string>> = {
 };
 
 /** The longest Retry-After in seconds. A gateway may ask for an hour during a minute of maintenance. */
-const longestRetryAfter = 60;
+const longestRetryAfterSeconds = 60;
 
 /** Characters of an unknown answer in the message. */
 const maxQuote = 200;
@@ -58,7 +58,9 @@ function parseStatus(body: string): Status {
 
 function seconds(value: unknown): number | undefined {
   const number = typeof value === "string" && /^\d+$/.test(value) ? Number(value) : value;
-  return typeof number === "number" && number > 0 ? Math.min(number, longestRetryAfter) * 1_000 : undefined;
+  return typeof number === "number" && number > 0
+    ? Math.min(number, longestRetryAfterSeconds) * 1_000
+    : undefined;
 }
 
 /** The ApiError for a call without a usable answer. */

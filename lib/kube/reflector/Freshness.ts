@@ -1,7 +1,7 @@
 import type { Clock } from "../../runtime/Clock.ts";
 
 /** Milliseconds by which an event may be late. */
-const lateness = 1_000;
+const latenessMs = 1_000;
 
 /** Tracks how old a Reflector's content may be. */
 export class Freshness {
@@ -41,7 +41,8 @@ export class Freshness {
    * confirm that the content is current.
    */
   eventSeen(): void {
-    if (!this.#failing && this.age() <= this.#maxAge + lateness) this.#confirmedAt = this.#clock.monotonic();
+    if (!this.#failing && this.age() <= this.#maxAge + latenessMs)
+      this.#confirmedAt = this.#clock.monotonic();
   }
 
   /** A watch ran for its full duration, so the server had nothing more to send. Returns true if this ends a failure. */

@@ -2,7 +2,7 @@ import type { BackoffPolicy } from "../../runtime/backoffDelay.ts";
 import type { ApiError } from "../ApiError.ts";
 
 /** Maximum milliseconds from the start of a list that times out to the next list. */
-const slowestRound = 40_000;
+const slowestRoundMs = 40_000;
 
 /**
  * How long the server has for each page of a list. The time doubles after a timeout: a large collection may need
@@ -20,6 +20,6 @@ export class PageDeadline {
   /** The backoff after a failure. After a timeout, a longer deadline shortens it. */
   retryPolicy(failure: ApiError | undefined): BackoffPolicy {
     const waited = failure?.reason === "Timeout" ? this.milliseconds : 0;
-    return { initial: 1_000, maximum: Math.min(30_000, slowestRound - waited) };
+    return { initial: 1_000, maximum: Math.min(30_000, slowestRoundMs - waited) };
   }
 }

@@ -46,13 +46,13 @@ export interface ReflectorOptions {
 }
 
 /** Milliseconds for which a list that is older than the cache is rejected. */
-const staleListTimeout = 60_000;
+const staleListTimeoutMs = 60_000;
 
 /** Seconds that the first watch after a failure lasts, so that recovery is confirmed soon even if nothing changes. */
 const probeSeconds = 5;
 
 /** Milliseconds by which a server may close a watch early or late. */
-const lateness = 1_000;
+const latenessMs = 1_000;
 
 /** How much slower than the server's clock this process's clock may run. */
 const drift = 0.1;
@@ -204,16 +204,16 @@ export class Reflector<T extends KubeObject> {
     const older = (compareResourceVersions(resourceVersion, this.#newest) ?? 0) < 0;
     if (!older && !this.#cache.isBehind(items)) this.#behindSince = undefined;
     else this.#behindSince ??= now;
-    return this.#behindSince !== undefined && now - this.#behindSince < staleListTimeout;
+    return this.#behindSince !== undefined && now - this.#behindSince < staleListTimeoutMs;
   }
 
   async #watch(resourceVersion: string, listed: boolean, signal: AbortSignal): Promise<AfterWatch> {
     const { api, clock, collection, metadataOnly = false } = this.#options;
     const timeoutSeconds = this.#freshness.failing() ? probeSeconds : this.#durationSeconds();
-    const maxSilence = Math.min(timeoutSeconds * 1_000 + lateness, this.#options.maxSilence ?? Infinity);
+    const maxSilence = Math.min(timeoutSeconds * 1_000 + latenessMs, this.#options.maxSilence ?? Infinity);
     const options = { resourceVersion, timeoutSeconds, maxSilence, metadataOnly, signal };
     this.#replayed = resourceVersion === "" ? new Set() : undefined;
-    const expectedEnd = clock.monotonic() + timeoutSeconds * 1_000 * (1 - drift) - lateness;
+    const expectedEnd = clock.monotonic() + timeoutSeconds * 1_000 * (1 - drift) - latenessMs;
     let responded = false;
     for await (const event of api.watch<T>(collection, options)) {
       if (event.type === "ENDED") {

@@ -69,10 +69,10 @@ export function inNamespaces(collection: Collection, namespaces: readonly string
     : distinct.map((namespace) => ({ ...collection, namespace }));
 }
 
-const hour = 3_600_000;
+const hourMs = 3_600_000;
 
 /** Maximum milliseconds between two failures of a streak: the longest backoff plus a request that times out. */
-const longestGap = 45_000;
+const longestGapMs = 45_000;
 
 /**
  * Owns a set of Reflectors, like client-go's informer factory. A controller adds its fixed watches once (`add`). If the
@@ -161,7 +161,7 @@ export class ReflectorSet {
     metadataOnly = false,
   }: Watch): Omit<ReflectorOptions, "onChange"> {
     const { api, clock, maxAge, random } = this.#options;
-    const duration = longLived ? { maxAge: hour, watchDuration: () => hour } : { maxAge };
+    const duration = longLived ? { maxAge: hourMs, watchDuration: () => hourMs } : { maxAge };
     return { api, clock, random, collection, metadataOnly, ...duration };
   }
 
@@ -179,7 +179,7 @@ export class ReflectorSet {
       },
       onError: ({ status }) => {
         const [now, before] = [clock.monotonic(), member.errorStreak];
-        const continues = before?.status === status && now - before.last <= longestGap;
+        const continues = before?.status === status && now - before.last <= longestGapMs;
         member.errorStreak = { status, first: continues ? before.first : now, last: now };
         onChange();
       },

@@ -31,12 +31,12 @@ const maxRequestsPerSocket = 100;
 /** In bytes. The headers of a scrape take about 300. */
 const maxHeaderSize = 4_096;
 /** Milliseconds to receive a request's headers, and the whole request. */
-const headersTimeout = 3_000;
-const requestTimeout = 5_000;
+const headersTimeoutMs = 3_000;
+const requestTimeoutMs = 5_000;
 /** Milliseconds before an idle connection is closed, for example if its client reads no answer. */
-const connectionTimeout = 30_000;
+const connectionTimeoutMs = 30_000;
 /** Milliseconds between two checks for expired connections. */
-const connectionsCheckingInterval = 1_000;
+const connectionsCheckingIntervalMs = 1_000;
 
 /** Answers 200, or 503 with a line for each problem. */
 export function answerProbe(problems: readonly string[], reply: FastifyReply): FastifyReply {
@@ -63,11 +63,15 @@ export class ProbeServer {
     this.#options = options;
     this.#app = fastify({
       ...withoutSchemas,
-      requestTimeout,
-      connectionTimeout,
+      requestTimeout: requestTimeoutMs,
+      connectionTimeout: connectionTimeoutMs,
       maxRequestsPerSocket,
       forceCloseConnections: true,
-      http: { maxHeaderSize, headersTimeout, connectionsCheckingInterval },
+      http: {
+        maxHeaderSize,
+        headersTimeout: headersTimeoutMs,
+        connectionsCheckingInterval: connectionsCheckingIntervalMs,
+      },
     });
     new ConnectionBound(connections).guard(this.#app.server);
     // No route takes a body. Fastify would parse it before its own 404, and a parse error would count as our failure.

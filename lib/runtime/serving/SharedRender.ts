@@ -1,7 +1,7 @@
 import type { Clock } from "../Clock.ts";
 
 /** Milliseconds for which a result is shared. */
-const goodFor = 250;
+const goodForMs = 250;
 
 /**
  * Shares the result of an expensive render among all requests within a quarter of a second. A failure rejects the
@@ -19,7 +19,7 @@ export class SharedRender {
 
   async get(): Promise<Buffer> {
     const now = this.#clock.monotonic();
-    if (this.#last && now - this.#last.at < goodFor) return this.#last.body;
+    if (this.#last && now - this.#last.at < goodForMs) return this.#last.body;
     const last = { at: now, body: this.#renderBytes() };
     this.#last = last;
     try {

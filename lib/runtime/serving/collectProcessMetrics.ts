@@ -24,14 +24,14 @@ const detailed = [
 /**
  * Milliseconds between two samples of the event loop's lag; each wakes the process. prom-client can't turn them off.
  */
-const rareSamples = 3_600_000;
+const rareSamplesMs = 3_600_000;
 
 /**
  * Adds the usual Node and process metrics (`process_*`, `nodejs_*`). Without `details`, it leaves out heap spaces and
  * garbage collection and measures the event loop's lag only at a scrape, for programs with many instances.
  */
 export function collectProcessMetrics(register: Registry, { details }: { readonly details: boolean }): void {
-  collectDefaultMetrics({ register, ...(!details && { eventLoopMonitoringPrecision: rareSamples }) });
+  collectDefaultMetrics({ register, ...(!details && { eventLoopMonitoringPrecision: rareSamplesMs }) });
   for (const name of [...misnamed, ...(details ? [] : detailed)]) register.removeSingleMetric(name);
 }
 
@@ -40,7 +40,7 @@ export function collectProcessMetrics(register: Registry, { details }: { readonl
  */
 export function collectPrefixedProcessMetrics(register: Registry, prefix: string): void {
   const before = new Set(register.getMetricsAsArray());
-  collectDefaultMetrics({ register, prefix, eventLoopMonitoringPrecision: rareSamples });
+  collectDefaultMetrics({ register, prefix, eventLoopMonitoringPrecision: rareSamplesMs });
   for (const name of sampledLags) register.removeSingleMetric(`${prefix}${name}`);
   for (const metric of register.getMetricsAsArray())
     if (!before.has(metric)) metric.help = `Deprecated: ${metric.help}`;

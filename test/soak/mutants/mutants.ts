@@ -14,8 +14,8 @@ export const mutants: readonly Mutant[] = [
   {
     name: "a watch that has gone silent is not noticed",
     file: "lib/kube/reflector/Reflector.ts",
-    find: "const maxSilence = Math.min(timeoutSeconds * 1_000 + lateness, this.#options.maxSilence ?? Infinity);",
-    replace: "const maxSilence = timeoutSeconds * 1_000_000 + lateness;",
+    find: "const maxSilence = Math.min(timeoutSeconds * 1_000 + latenessMs, this.#options.maxSilence ?? Infinity);",
+    replace: "const maxSilence = timeoutSeconds * 1_000_000 + latenessMs;",
   },
   {
     name: "after 410 the content is not listed again",
@@ -52,7 +52,7 @@ export const mutants: readonly Mutant[] = [
     name: "an old picture is published",
     seed: 167,
     file: "agent/publish/PublishingTerm.ts",
-    find: "if (!current || age >= freshFor)",
+    find: "if (!current || age >= freshForMs)",
     replace: "if (!current)",
   },
   {
@@ -103,23 +103,23 @@ export const mutants: readonly Mutant[] = [
   {
     name: "one good look is enough for a reload",
     file: "agent/apply/observe/decideHealth.ts",
-    find: "if (now - proof.since < proofSpan || info.ledgerNumber <= proof.ledger)",
+    find: "if (now - proof.since < proofSpanMs || info.ledgerNumber <= proof.ledger)",
     replace: "if (now < proof.since)",
   },
   {
     name: "age 0 counts as a closed ledger",
     file: "agent/apply/observe/decideHealth.ts",
     find: `if (info.ledgerNumber <= genesis) return able("no-ledger");
-  if (info.ledgerAgeSeconds >= maxLedgerAge)
+  if (info.ledgerAgeSeconds >= maxLedgerAgeSeconds)
     return able("ledger-old", \`Core's last ledger closed \${info.ledgerAgeSeconds} s ago\`);
   const kept = previous?.startedOn === info.startedOn ? previous : undefined;
   const proof = kept ?? { startedOn: info.startedOn, since: now, ledger: info.ledgerNumber };
-  if (now - proof.since < proofSpan || info.ledgerNumber <= proof.ledger)`,
-    replace: `if (info.ledgerAgeSeconds >= maxLedgerAge)
+  if (now - proof.since < proofSpanMs || info.ledgerNumber <= proof.ledger)`,
+    replace: `if (info.ledgerAgeSeconds >= maxLedgerAgeSeconds)
     return able("ledger-old", \`Core's last ledger closed \${info.ledgerAgeSeconds} s ago\`);
   const kept = previous?.startedOn === info.startedOn ? previous : undefined;
   const proof = kept ?? { startedOn: info.startedOn, since: now, ledger: info.ledgerNumber };
-  if (now - proof.since < proofSpan)`,
+  if (now - proof.since < proofSpanMs)`,
   },
   {
     name: "dials only when isolated or healthy",
@@ -210,7 +210,7 @@ export const mutants: readonly Mutant[] = [
     name: "an agent does not look whether its picture is fresh again",
     seed: 171,
     file: "agent/apply/choose/PeerSelection.ts",
-    find: 'if (this.#chosen.source !== "picture") return recheck;',
+    find: 'if (this.#chosen.source !== "picture") return recheckMs;',
     replace: 'if (this.#chosen.source !== "picture") return Infinity;',
   },
   {
@@ -395,7 +395,7 @@ export const mutants: readonly Mutant[] = [
     name: "a deleted CRD is waited for without end",
     seed: 3,
     file: "agent/discover/ClusterObserver.ts",
-    find: "errorStreak.last - errorStreak.first > goneAfter",
-    replace: "errorStreak.last - errorStreak.first > goneAfter * 1_000",
+    find: "errorStreak.last - errorStreak.first > goneAfterMs",
+    replace: "errorStreak.last - errorStreak.first > goneAfterMs * 1_000",
   },
 ];

@@ -1,4 +1,4 @@
-import { freshFor } from "../../../agent/PeerView.ts";
+import { freshForMs } from "../../../agent/PeerView.ts";
 import { formatLeaseHolder } from "../../../lib/contract/leaseHolder.ts";
 import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
 import { defaultQuorum, majority } from "../../../testkit/core/fake/Consensus.ts";
@@ -280,7 +280,7 @@ export class Simulation {
   /** A watch that resumes after a long failure passes through old states: the agent says that its view is old. */
   #isOutdated(process: SimulatedProcess): boolean {
     const agent = this.agents().find((each) => each.process === process);
-    return (agent?.status().discovery.ageSeconds ?? 0) * 1_000 >= freshFor;
+    return (agent?.status().discovery.ageSeconds ?? 0) * 1_000 >= freshForMs;
   }
 
   #onPod(validator: Validator, pod: ValidatorPod): void {

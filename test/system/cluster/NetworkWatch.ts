@@ -1,5 +1,5 @@
 import { readInfo } from "../../../agent/core/readInfo.ts";
-import { type CoreInfo, maxLedgerAge } from "../../../lib/contract/status/AgentStatus.ts";
+import { type CoreInfo, maxLedgerAgeSeconds } from "../../../lib/contract/status/AgentStatus.ts";
 import type { Cluster, Pod } from "./Cluster.ts";
 import { type DrainedNetwork, podsOf } from "./drainObjects.ts";
 
@@ -51,7 +51,7 @@ export class NetworkWatch {
         const pod = pods.find(({ metadata }) => metadata.name === name && !metadata.deletionTimestamp);
         const info = pod?.status.podIP ? await askInfo(this.#cluster, namespace, name) : undefined;
         const isUp =
-          info?.state === "Synced!" && info.ledgerNumber > 1 && info.ledgerAgeSeconds < maxLedgerAge;
+          info?.state === "Synced!" && info.ledgerNumber > 1 && info.ledgerAgeSeconds < maxLedgerAgeSeconds;
         return { pod, info, isUp };
       }),
     );

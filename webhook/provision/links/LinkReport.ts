@@ -14,7 +14,7 @@ interface LinkReportOptions {
 }
 
 /** The log mentions a token's expiry this many milliseconds ahead. */
-const expiryNotice = 7 * 86_400_000;
+const expiryNoticeMs = 7 * 86_400_000;
 
 /** Logs each change of a link's state once, and records its problems as Events on its Service. */
 export class LinkReport {
@@ -63,6 +63,6 @@ export class LinkReport {
   }
 
   #expiresSoon({ expiresAt }: LinkStatus): boolean {
-    return expiresAt !== undefined && Date.parse(expiresAt) - this.#options.clock.now() < expiryNotice;
+    return expiresAt !== undefined && Date.parse(expiresAt) - this.#options.clock.now() < expiryNoticeMs;
   }
 }

@@ -30,13 +30,13 @@ export interface LinkedClusterOptions {
 }
 
 /** Duration of a watch in milliseconds. Each costs one request, and proves that the list is current. */
-const watchDuration = 60_000;
+const watchDurationMs = 60_000;
 
 /** Failures are reported only after this many milliseconds, so that the restart of an API server is not. */
-const grace = 10_000;
+const graceMs = 10_000;
 
 /** Milliseconds to wait while the link is unusable, unless its Secret changes. */
-const idle = 60_000;
+const idleMs = 60_000;
 
 /**
  * Follows the list of one linked cluster. No failure of that cluster ends this process. The last valid list stays until
@@ -69,7 +69,7 @@ export class LinkedCluster {
     this.#secret = new Reflector<Secret>({
       ...options,
       collection: secret,
-      maxAge: watchDuration,
+      maxAge: watchDurationMs,
       relistOnFailure: true,
       onChange: () => this.#readSecret(),
     });
@@ -106,7 +106,7 @@ export class LinkedCluster {
     const link = this.#link;
     if (!link || "problem" in link) return link;
     const failure = this.#remote?.failure();
-    if (!failure || this.age() < grace) return this.#listFault;
+    if (!failure || this.age() < graceMs) return this.#listFault;
     const isExpired = link.expiresAt !== undefined && link.expiresAt <= this.#options.clock.now();
     return explainFailure(failure, isExpired);
   }
@@ -142,7 +142,7 @@ export class LinkedCluster {
     for (;;) {
       const link = this.#link;
       if (link && "connection" in link) await this.#read(link, signal);
-      else await this.#changed.wait(this.#options.clock, idle, signal);
+      else await this.#changed.wait(this.#options.clock, idleMs, signal);
     }
   }
 
@@ -156,7 +156,7 @@ export class LinkedCluster {
       ...this.#options,
       api: new RateLimitedReader(api, this.#options.clock),
       collection: { apiVersion: "v1", kind: "ConfigMap", ...link.list },
-      maxAge: watchDuration,
+      maxAge: watchDurationMs,
       relistOnFailure: true,
       onChange: () => this.#onList(remote.items().values().next().value),
     });
@@ -180,7 +180,7 @@ export class LinkedCluster {
   async #backOff(failure: unknown, signal: AbortSignal): Promise<void> {
     this.#listFault = faultOf("bad-list", failure instanceof Error ? failure.message : String(failure));
     this.#options.onChange();
-    await this.#changed.wait(this.#options.clock, idle, signal);
+    await this.#changed.wait(this.#options.clock, idleMs, signal);
   }
 
   #onList(stored: ConfigMap | undefined): void {

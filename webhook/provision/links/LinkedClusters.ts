@@ -16,7 +16,7 @@ export interface LinkedClustersOptions extends Omit<LinkedClusterOptions, "name"
 }
 
 /** Milliseconds between two reports. */
-const period = 10_000;
+const periodMs = 10_000;
 
 /** Follows the lists of all linked clusters, each independently of the others. */
 export class LinkedClusters {
@@ -97,7 +97,7 @@ export class LinkedClusters {
         const links = this.status();
         onStatus(links);
         for (const [index, link] of links.entries()) this.#report.add(link, this.#clusters[index]?.list?.uid);
-        await clock.sleep(period, signal);
+        await clock.sleep(periodMs, signal);
       }
     } finally {
       onStatus([]);

@@ -6,14 +6,14 @@ import { type NameSources, resolveHost } from "../../../lib/runtime/resolveHost.
 import { withDeadline } from "../../../lib/runtime/withDeadline.ts";
 
 /** Milliseconds. If only one address family gets an answer, this leaves half of a request's deadline to connect. */
-const deadline = 5_000;
+const deadlineMs = 5_000;
 
 async function resolveBoth(host: string, clock: Clock, sources: NameSources): Promise<readonly string[]> {
   try {
     // Node passes no signal to a lookup.
     const { signal } = new AbortController();
     const attempts = ([4, 6] as const).map((family) =>
-      withDeadline(clock, deadline, signal, (inner) => resolveHost(host, inner, { family, sources })),
+      withDeadline(clock, deadlineMs, signal, (inner) => resolveHost(host, inner, { family, sources })),
     );
     const results = await Promise.allSettled(attempts);
     const found = results.flatMap((result) => (result.status === "fulfilled" ? result.value : []));

@@ -45,7 +45,7 @@ export interface ProvisionViewOptions extends WatchScope {
 type Watches = Readonly<Record<string, Pick<Reflector<KubeObject>, "synced" | "failure">>>;
 
 /** Milliseconds after which watches are reopened; this limits how long a dead watch goes unnoticed. */
-const watchAge = 30_000;
+const watchAgeMs = 30_000;
 
 /** Watches the objects that the provisioner maintains. */
 export class ProvisionView {
@@ -80,7 +80,7 @@ export class ProvisionView {
     this.#collections = collections;
     this.#reflectors = new ReflectorSet({
       ...options,
-      maxAge: watchAge,
+      maxAge: watchAgeMs,
       onFailure: ({ kind }, error) => options.onFailure(`${kind}s`, error),
     });
     this.#namespaces = this.#watch(collections.namespaces, onBoth, true);

@@ -1,7 +1,7 @@
 import type { ServiceAccount } from "../plan/ProvisionObservation.ts";
 
 /** Milliseconds that an account outlives its last pod: longer than a StatefulSet takes to recreate the pod. */
-const linger = 60_000;
+const lingerMs = 60_000;
 
 /**
  * Remembers each service account for a minute after its last injected pod: a restarting pod keeps its rights, and its
@@ -17,7 +17,7 @@ export class RecentAccounts {
   update(present: readonly ServiceAccount[], now: number, isComplete: boolean): readonly ServiceAccount[] {
     for (const account of present)
       this.#seen.set(`${account.namespace}/${account.name}`, { account, at: now });
-    for (const [key, { at }] of this.#seen) if (isComplete && now - at > linger) this.#seen.delete(key);
+    for (const [key, { at }] of this.#seen) if (isComplete && now - at > lingerMs) this.#seen.delete(key);
     return [...this.#seen.values()].map(({ account }) => account);
   }
 }

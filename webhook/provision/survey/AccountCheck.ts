@@ -21,10 +21,10 @@ interface AccountCheckOptions {
 }
 
 /** Milliseconds between two rounds. */
-const period = 10_000;
+const periodMs = 10_000;
 
 /** Milliseconds between two requests. */
-const spacing = 100;
+const spacingMs = 100;
 
 const advice =
   "create it, then restart the pod: the API server refuses tokens of a deleted or recreated account";
@@ -52,7 +52,7 @@ export class AccountCheck {
       for (;;) {
         const observed = observe();
         if (observed) await this.#checkDue(observed, signal);
-        await clock.sleep(period, signal);
+        await clock.sleep(periodMs, signal);
       }
     } finally {
       metrics.missingAccounts(new Map());
@@ -68,7 +68,7 @@ export class AccountCheck {
     const { clock } = this.#options;
     for (const account of planAccountChecks([...accounts.values()], this.#records, clock.monotonic())) {
       await this.#check(account, pods, signal);
-      await clock.sleep(spacing, signal);
+      await clock.sleep(spacingMs, signal);
     }
     this.#count([...accounts.values()]);
   }

@@ -21,7 +21,7 @@ export interface EvictorOptions {
 }
 
 /** Milliseconds between two evictions: a validator needs time to catch up, and the watches to show what happened. */
-const spacing = 60_000;
+const spacingMs = 60_000;
 
 /**
  * Evicts validator pods without an agent, one at a time (planRemediation). It evicts at most one a minute in the whole
@@ -42,7 +42,7 @@ export class Evictor {
 
   /** Evicts the next pod if that is safe now; otherwise logs why it waits. */
   async evictNext(observed: PodObservation, survey: PodSurvey, signal: AbortSignal): Promise<void> {
-    if (this.#options.clock.monotonic() - this.#evictedAt < spacing) return;
+    if (this.#options.clock.monotonic() - this.#evictedAt < spacingMs) return;
     try {
       this.#reportWaiting(await this.#remediate(observed, survey, signal));
     } catch (error) {

@@ -24,7 +24,7 @@ interface ListCheckOptions {
 }
 
 /** Milliseconds between two checks. Electing a leader and publishing a new pod take less. */
-const period = 60_000;
+const periodMs = 60_000;
 
 /**
  * Compares the running validator pods of enabled namespaces with the published list. Reports a pod that two checks in a
@@ -46,7 +46,7 @@ export class ListCheck {
     const { clock, metrics, observe } = this.#options;
     try {
       for (;;) {
-        await clock.sleep(period, signal);
+        await clock.sleep(periodMs, signal);
         const observed = observe();
         if (observed) this.#check(observed);
       }

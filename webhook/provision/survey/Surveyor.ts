@@ -30,10 +30,10 @@ interface SurveyorOptions extends EvictorOptions, Omit<SurveyOptions, "serverMin
 }
 
 /** Milliseconds to wait for a rollout's other changes. */
-const debounce = 2_000;
+const debounceMs = 2_000;
 
 /** Milliseconds between two surveys without an event. */
-const resyncPeriod = 30_000;
+const resyncPeriodMs = 30_000;
 
 /**
  * Reports validator pods without an agent or with an outdated one: in metrics, in an Event on each pod, and in the log
@@ -54,9 +54,9 @@ export class Surveyor {
     const { changed, clock, metrics } = this.#options;
     try {
       for (;;) {
-        await clock.sleep(debounce, signal);
+        await clock.sleep(debounceMs, signal);
         await this.#survey(signal);
-        await changed.wait(clock, resyncPeriod, signal);
+        await changed.wait(clock, resyncPeriodMs, signal);
       }
     } finally {
       metrics.pods(new Map(), new Map());

@@ -12,10 +12,10 @@ export interface AccountCheckRecord {
 }
 
 /** Milliseconds between two checks of an existing account. */
-const presentPeriod = 600_000;
+const presentPeriodMs = 600_000;
 
 /** Milliseconds between two checks of a missing account. */
-const missingPeriod = 60_000;
+const missingPeriodMs = 60_000;
 
 /** The most accounts of one namespace in a round, so that a namespace with thousands can't delay the others. */
 const perNamespace = 50;
@@ -31,7 +31,7 @@ export function planAccountChecks(
 ): readonly ServiceAccount[] {
   const due = (account: ServiceAccount): number => {
     const record = records.get(accountKey(account));
-    return record ? record.at + (record.found ? presentPeriod : missingPeriod) : 0;
+    return record ? record.at + (record.found ? presentPeriodMs : missingPeriodMs) : 0;
   };
   const overdue = accounts.filter((account) => due(account) <= now).toSorted((a, b) => due(a) - due(b));
   const byNamespace = Map.groupBy(overdue, ({ namespace }) => namespace);

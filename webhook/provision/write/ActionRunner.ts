@@ -25,7 +25,7 @@ interface RoundResult {
 }
 
 /** Milliseconds between two attempts to write what all agents need: the list, the Lease and the rights to them. */
-const slowestRetry = 5_000;
+const slowestRetryMs = 5_000;
 
 /** Concurrent writes. */
 const concurrency = 8;
@@ -95,7 +95,7 @@ export class ActionRunner {
     const now = clock.monotonic();
     const isShared = action.object.metadata.namespace === peersNamespace;
     if (outcome.result === "failed")
-      this.#retries.failed(id, now, outcome.error.retryAfter, isShared ? slowestRetry : undefined);
+      this.#retries.failed(id, now, outcome.error.retryAfter, isShared ? slowestRetryMs : undefined);
     else this.#retries.forget(id);
     if (outcome.result === "done" && this.#isInTenantNamespace(action)) this.#repairs.done(action, now);
     return { action, outcome };

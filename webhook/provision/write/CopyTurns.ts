@@ -2,7 +2,7 @@ import { objectId, type ProvisionAction } from "../plan/ProvisionAction.ts";
 import { timeFor, sizeOf } from "./WriteLimiter.ts";
 
 /** Milliseconds of copying before the provisioner checks for more urgent writes. */
-const roundTime = 5_000;
+const roundTimeMs = 5_000;
 
 /**
  * Divides the copies into rounds of a few seconds. Each namespace has its turn before any has a second one, even if the
@@ -22,7 +22,7 @@ export class CopyTurns {
     const unserved = copies.filter(({ object }) => !this.#served.has(objectId(object)));
     if (unserved.length === 0) this.#served.clear();
     const waiting = unserved.length > 0 ? unserved : copies;
-    let left = roundTime;
+    let left = roundTimeMs;
     const last = waiting.findIndex((copy) => (left -= timeFor(sizeOf(copy))) <= 0);
     const chosen = last === -1 ? waiting : waiting.slice(0, last + 1);
     if (chosen.length === waiting.length) this.#served.clear();

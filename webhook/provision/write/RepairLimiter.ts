@@ -9,7 +9,7 @@ import { objectId, type ProvisionAction } from "../plan/ProvisionAction.ts";
 const rate = { burst: 5, interval: 30_000 };
 
 /** Milliseconds after which an object without a write is forgotten. */
-const retention = 3_600_000;
+const retentionMs = 3_600_000;
 
 interface Repairs {
   readonly bucket: TokenBucket;
@@ -55,7 +55,8 @@ export class RepairLimiter {
 
   /** Records a successful write. */
   done(action: ProvisionAction, now: number): void {
-    for (const [id, { activeAt }] of this.#objects) if (now - activeAt > retention) this.#objects.delete(id);
+    for (const [id, { activeAt }] of this.#objects)
+      if (now - activeAt > retentionMs) this.#objects.delete(id);
     const id = objectId(action.object);
     const before = this.#objects.get(id) ?? { bucket: new TokenBucket(rate), throttled: false };
     this.#objects.set(id, { ...before, content: this.#contentOf(action), activeAt: now });

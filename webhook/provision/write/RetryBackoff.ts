@@ -1,9 +1,9 @@
 import { backoffDelay } from "../../../lib/runtime/backoffDelay.ts";
 import type { Random } from "../../../lib/runtime/Random.ts";
 
-const initial = 500;
+const initialMs = 500;
 
-const slowest = 30_000;
+const slowestMs = 30_000;
 
 interface Failures {
   readonly count: number;
@@ -26,9 +26,9 @@ export class RetryBackoff {
   }
 
   /** `atLeast` is the server's Retry-After; `maximum` bounds the backoff. Both in milliseconds. */
-  failed(key: string, now: number, atLeast = 0, maximum = slowest): void {
+  failed(key: string, now: number, atLeast = 0, maximum = slowestMs): void {
     const count = this.#failures.get(key)?.count ?? 0;
-    const delay = Math.max(backoffDelay({ initial, maximum }, count, this.#random), atLeast);
+    const delay = Math.max(backoffDelay({ initial: initialMs, maximum }, count, this.#random), atLeast);
     this.#failures.set(key, { count: count + 1, due: now + delay });
   }
 

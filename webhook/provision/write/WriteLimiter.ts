@@ -5,23 +5,23 @@ import type { ProvisionAction } from "../plan/ProvisionAction.ts";
 /**
  * Milliseconds between the starts of two writes: slightly over 50, since timers vary and must not exceed 20 a second.
  */
-const spacing = 53;
+const spacingMs = 53;
 
 /** The peak rate in bytes per millisecond. */
-const peak = 2_000;
+const peakBytesPerMs = 2_000;
 
 /**
  * The sustained rate in bytes per millisecond. With `burst`, it allows 700 MB in ten minutes. etcd keeps each
  * version for up to ten minutes (kube-apiserver 1.37, --etcd-compaction-interval). It stores 2 GiB by default, and then
  * refuses all writes of the cluster.
  */
-const sustained = 1_000;
+const sustainedBytesPerMs = 1_000;
 
 const burst = 100_000_000;
 
 /** Milliseconds that a write of this many bytes takes at the sustained rate. */
 export function timeFor(bytes: number): number {
-  return Math.max(spacing, bytes / sustained);
+  return Math.max(spacingMs, bytes / sustainedBytesPerMs);
 }
 
 /**
@@ -30,7 +30,7 @@ export function timeFor(bytes: number): number {
  */
 export class WriteLimiter {
   readonly #clock: Clock;
-  readonly #bytes = new TokenBucket({ burst, interval: 1 / sustained });
+  readonly #bytes = new TokenBucket({ burst, interval: 1 / sustainedBytesPerMs });
   /** When the next write may start, in monotonic milliseconds. */
   #nextAt = -Infinity;
 
@@ -44,7 +44,7 @@ export class WriteLimiter {
       const now = this.#clock.monotonic();
       const left = this.#nextAt - now;
       if (left <= 0) {
-        this.#nextAt = now + Math.max(spacing, bytes / peak, this.#bytes.take(now, bytes));
+        this.#nextAt = now + Math.max(spacingMs, bytes / peakBytesPerMs, this.#bytes.take(now, bytes));
         return;
       }
       await this.#clock.sleep(left, signal);

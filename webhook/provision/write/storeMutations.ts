@@ -11,7 +11,7 @@ interface StoreMutationsOptions {
 }
 
 /** Milliseconds between two rounds. A new policy can keep agents from writing for this long. */
-const period = 300_000;
+const periodMs = 300_000;
 
 /**
  * Writes the list and the agents' Lease unchanged, at once and then every 5 minutes, until the signal aborts.
@@ -28,7 +28,7 @@ export async function storeMutations(options: StoreMutationsOptions, signal: Abo
   const lease = { apiVersion: "coordination.k8s.io/v1", kind: "Lease", namespace, name: peersLease };
   for (;;) {
     for (const reference of [list, lease]) await rewrite(api, reference, signal);
-    await clock.sleep(period, signal);
+    await clock.sleep(periodMs, signal);
   }
 }
 

@@ -16,7 +16,7 @@ export interface BackoffNotice {
 }
 
 /** In milliseconds. Each backoff is twice as long as the one before. */
-const pause = { initial: 1_800_000, maximum: 21_600_000 };
+const pauseMs = { initial: 1_800_000, maximum: 21_600_000 };
 
 /** Failed drops, and drops for one validator, within `pause.initial`. Out of sync, Core drops a peer each minute. */
 const most = { failures: 2, drops: 5 };
@@ -42,7 +42,7 @@ export class DropBackoff {
   /** True while a drop has no result yet. After a failure, only a connection that lasts is a result. */
   get isWaiting(): boolean {
     const lastFailure = this.#failedAt.at(-1) ?? -Infinity;
-    return this.#trials.some(({ at, isConnected }) => !isConnected || at - lastFailure < pause.initial);
+    return this.#trials.some(({ at, isConnected }) => !isConnected || at - lastFailure < pauseMs.initial);
   }
 
   /** True while a dropped peer may still return and displace the validator. */
@@ -67,10 +67,10 @@ export class DropBackoff {
   }
 
   dropped(drop: Omit<Trial, "isConnected">, isForeign: boolean): void {
-    if (isForeign) this.#foreignUntil = drop.at + pause.initial;
+    if (isForeign) this.#foreignUntil = drop.at + pauseMs.initial;
     const started = { ...drop, isConnected: false };
     this.#trials = [...this.#trials, started];
-    this.#drops = [...this.#drops.filter(({ at }) => drop.at - at < pause.initial), started];
+    this.#drops = [...this.#drops.filter(({ at }) => drop.at - at < pauseMs.initial), started];
     if (this.#drops.filter(({ validator }) => validator === drop.validator).length >= most.drops)
       this.#backOff(drop.validator, "one", `it needed ${most.drops} drops in a short time`, drop.at);
   }
@@ -113,7 +113,7 @@ export class DropBackoff {
 
   /** Counts a drop that did not help. True if that was one too many. */
   #countFailure(now: number): boolean {
-    this.#failedAt = [...this.#failedAt.filter((at) => now - at < pause.initial), now];
+    this.#failedAt = [...this.#failedAt.filter((at) => now - at < pauseMs.initial), now];
     return this.#failedAt.length >= most.failures;
   }
 
@@ -135,7 +135,7 @@ export class DropBackoff {
     now: number,
     cause?: RefusalReason,
   ): Backoff {
-    const milliseconds = Math.min(pause.maximum, pause.initial * 2 ** this.#backoffs);
+    const milliseconds = Math.min(pauseMs.maximum, pauseMs.initial * 2 ** this.#backoffs);
     const backoff = { until: now + milliseconds, cause };
     this.#backoffs += 1;
     if (scope === "all") this.#forAll = backoff;

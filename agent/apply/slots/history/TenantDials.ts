@@ -17,10 +17,10 @@ export interface FormerDial extends TenantDial {
 }
 
 /** Milliseconds for which a dial without a connection is remembered: enough for a slow Core to dial all others. */
-const retention = 60_000;
+const retentionMs = 60_000;
 
 /** In milliseconds. A handshake that lasts longer is a new one: Core retries old addresses by itself. */
-const handshake = 10_000;
+const handshakeMs = 10_000;
 
 /** Remembers for which tenant each address was dialed, as long as Core is connected to it. */
 export class TenantDials {
@@ -44,12 +44,12 @@ export class TenantDials {
     );
     const outbound = connections.filter(({ address, authenticated, direction }) => {
       const { at = -Infinity } = this.#dials.get(address) ?? {};
-      return direction === "outbound" && (authenticated || now - at < handshake);
+      return direction === "outbound" && (authenticated || now - at < handshakeMs);
     });
     const connected = new Set(outbound.map(({ address }) => address));
     const former = [...this.#dials].filter(([address]) => !present.has(address));
     for (const [address, { at }] of former)
-      if (!connected.has(address) && now - at >= retention) this.#dials.delete(address);
+      if (!connected.has(address) && now - at >= retentionMs) this.#dials.delete(address);
     this.#former = former.map(([address, dial]) => ({
       ...dial,
       address,

@@ -10,7 +10,7 @@ import type { ProvisionObservation, ProvisionSettings } from "../ProvisionObserv
 export type CopyObstacle = "outdated" | "edited";
 
 /** Milliseconds after which an unconfirmed list counts as outdated. */
-const freshness = 60_000;
+const freshnessMs = 60_000;
 
 /**
  * Why the list must not be copied. Copies then keep the last valid list: agents would refuse an edited one, and the
@@ -21,12 +21,12 @@ export function findCopyObstacle({
   originalAge,
 }: Pick<ProvisionObservation, "original" | "originalAge">): CopyObstacle | undefined {
   if (!original) return undefined;
-  if (originalAge >= freshness) return "outdated";
+  if (originalAge >= freshnessMs) return "outdated";
   return hashMatches(original) ? undefined : "edited";
 }
 
 /** Milliseconds without a change of the list before a copy may return to a lower revision. */
-const quietPeriod = 10_000;
+const quietPeriodMs = 10_000;
 
 /**
  * True while it is too early to return a copy to a lower revision: a valid copy with a higher one shows that the API
@@ -39,12 +39,12 @@ function isPremature(
 ): boolean {
   const shown = parseRevision(data[configMapKeys.revision] ?? "");
   if (!held || !shown || compareRevisions(held, shown) <= 0) return false;
-  return originalUnchangedFor < quietPeriod;
+  return originalUnchangedFor < quietPeriodMs;
 }
 
 /** Milliseconds until copies may return to a lower revision; infinite if they may. */
 export function copiesWaitFor({ originalUnchangedFor }: ProvisionObservation): number {
-  return originalUnchangedFor < quietPeriod ? quietPeriod - originalUnchangedFor : Infinity;
+  return originalUnchangedFor < quietPeriodMs ? quietPeriodMs - originalUnchangedFor : Infinity;
 }
 
 /**
