@@ -1,12 +1,12 @@
 import { type CorePeer, isOutbound } from "../../core/CoreApi.ts";
 import type { DroppedPeer } from "./history/DroppedPeers.ts";
-import { lacksQuorum } from "./lacksQuorum.ts";
+import { surelyLacksQuorum } from "./lacksQuorum.ts";
 import type { SlotsInput, SlotStep, Undo } from "./SlotsInput.ts";
 
 function decideUndo(drop: DroppedPeer, input: SlotsInput): Undo | undefined {
   const { connections } = input.snapshot.core;
   const isGone = ({ id }: Pick<CorePeer, "id">): boolean => !connections.some((each) => each.id === id);
-  const isStalled = drop.hadQuorum && lacksQuorum(input);
+  const isStalled = drop.hadQuorum && surelyLacksQuorum(input);
   const evicted = drop.offer === "taken" ? drop.bystanders.filter(isGone) : [];
   const restored = isStalled
     ? [drop.connection, ...evicted].find(isGone)

@@ -2,7 +2,7 @@ import type { NoRoom } from "../../../lib/contract/status/AgentStatus.ts";
 import type { CorePeer } from "../../core/CoreApi.ts";
 import { needsRoom } from "../identify/quorumNeed.ts";
 import type { CoreObservation } from "../observe/observeCore.ts";
-import { lacksQuorum, stallsInMs } from "./lacksQuorum.ts";
+import { lacksQuorum, stallsInMs, surelyLacksQuorum } from "./lacksQuorum.ts";
 import { dropSettingOf, type SlotsInput, type SlotStep } from "./SlotsInput.ts";
 import type { SlotUse } from "./slotUse.ts";
 
@@ -78,7 +78,7 @@ export function decideGiveBack(use: SlotUse, input: SlotsInput): GiveBack {
   const isUnsettled = isStarting || now < history.slots.nextDialAt;
   const blamed = findBlamed(use, history.slots.hadQuorum || !isStarting, input);
   if (blamed.length === 0) return { dueIn: isUnsettled && lacksQuorum(input) ? paceMs : Infinity };
-  if (!lacksQuorum(input)) return { dueIn: Math.max(paceMs, stallsInMs(core.info.value)) };
+  if (!surelyLacksQuorum(input)) return { dueIn: Math.max(paceMs, stallsInMs(core.info.value)) };
   if (isStarting && roster.need === "unknown") return { dueIn: paceMs };
   const isAllowed = dropSettingOf(settings) === "auto";
   // The validator that lost the last slot may be about to call.

@@ -76,9 +76,11 @@ export async function observeSlots(
   const { clock, settings } = options;
   const { slots } = history;
   const { dropBackoff, droppedPeers, refusals } = slots;
-  const { connections } = snapshot.core;
+  const { connections, info } = snapshot.core;
   slots.ableSince = Math.min(slots.ableSince, snapshot.at);
   if (snapshot.peering.health.verdict === "healthy") slots.healthyAt = snapshot.at;
+  if (info.ok && info.value.ledgerNumber !== slots.ledger?.number)
+    slots.ledger = { number: info.value.ledgerNumber, seenAt: snapshot.at };
 
   const refused = snapshot.targets.filter(isRefused);
   refusals.observe(

@@ -397,6 +397,19 @@ describe("an agent that makes room beside the relay of Core's quorum", () => {
     );
   });
 
+  it("does not blame a drop for a ledger that was late already", async () => {
+    // Core 27.1.0 counts a ledger's age from its nomination, so the one before a slow round is 10 s old for a moment.
+    await fillSlots({ names: ["idle-1", "idle-2", "relay"] });
+    scene.publish();
+    while (dropped().length === 0) await scene.clock.advance(100);
+    scene.core.script = { ledgerAgeSeconds: 10 };
+    await scene.clock.advance(2_000);
+    scene.core.script = {};
+    await scene.clock.advance(minute);
+    assert.deepEqual([dropped(), outbound()], [["idle-2"], ["idle-1", "relay", "v2"]]);
+    assert.deepEqual(scene.events, []);
+  });
+
   it("leaves the slots of a Core that catches up alone", async () => {
     await fillSlots({ names: ["idle-1", "idle-2", "relay"] });
     scene.core.script = { state: "Catching up" };

@@ -332,7 +332,7 @@ export const mutants: readonly Mutant[] = [
     name: "a slot is given back while ledgers close",
     seed: 6,
     file: "agent/apply/slots/giveBack.ts",
-    find: "if (!lacksQuorum(input)) return {",
+    find: "if (!surelyLacksQuorum(input)) return {",
     replace: "if (now < 0) return {",
   },
   {

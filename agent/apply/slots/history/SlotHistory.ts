@@ -16,6 +16,8 @@ export class SlotHistory {
   ableSince = Infinity;
   /** When it last found Core healthy. */
   healthyAt = -Infinity;
+  /** Core's last ledger, and when the agent first saw it. */
+  ledger: { readonly number: number; readonly seenAt: number } | undefined;
   /** When the agent may ask for Core's count of refusals again after a failure. */
   nextSampleAt = -Infinity;
   /** The samples that show what each peer gives. The agent takes them only while it may have to make room. */
