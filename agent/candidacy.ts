@@ -1,7 +1,7 @@
 import { hash } from "node:crypto";
 import type { Peer } from "../lib/contract/Peer.ts";
+import { Memo } from "../lib/memo/Memo.ts";
 import type { AgentSettings } from "./agentSettings.ts";
-import { Memo } from "./discover/plan/Memo.ts";
 import { isOwnEntry, ownIdentityOf } from "./ownEntry.ts";
 import type { PeerView } from "./PeerView.ts";
 

@@ -1,4 +1,5 @@
-import { remember } from "./remember.ts";
+import { Memo } from "../../lib/memo/Memo.ts";
+import { getOrInsert } from "./getOrInsert.ts";
 
 /** An undirected graph that says who stays connected when one node is removed. */
 export class Graph {
@@ -7,11 +8,11 @@ export class Graph {
   readonly #cuts = new Set<string>();
   /** For each node, the first node of its component. */
   readonly #components: ReadonlyMap<string, string>;
-  readonly #componentsWithout = new Map<string, ReadonlyMap<string, string>>();
+  readonly #componentsWithout = new Memo<ReadonlyMap<string, string>>();
   readonly #isConnected: boolean;
 
   constructor(nodes: Iterable<string>, links: Iterable<readonly [string, string]>) {
-    const neighborsOf = (node: string): string[] => remember(this.#neighbors, node, () => []);
+    const neighborsOf = (node: string): string[] => getOrInsert(this.#neighbors, node, () => []);
     for (const node of nodes) neighborsOf(node);
     for (const [one, other] of links) {
       neighborsOf(one).push(other);
@@ -30,7 +31,7 @@ export class Graph {
   connects(one: string, other: string, without?: string): boolean {
     const components =
       without !== undefined && this.#cuts.has(without)
-        ? remember(this.#componentsWithout, without, () => this.#findComponents(without))
+        ? this.#componentsWithout.get(without, [], () => this.#findComponents(without))
         : this.#components;
     return components.has(one) && components.get(one) === components.get(other);
   }

@@ -1,7 +1,7 @@
 import { type CoreReport, isClosing } from "./CoreReport.ts";
 import { Quorum } from "./Quorum.ts";
 import type { QuorumSet } from "../../lib/contract/QuorumSet.ts";
-import { remember } from "./remember.ts";
+import { getOrInsert } from "./getOrInsert.ts";
 import type { Trust } from "./Trust.ts";
 
 /** The validators that one Core hears, with itself, and the largest quorum among them. */
@@ -34,8 +34,10 @@ export class Hearing {
       const fresh = [...report.heard].filter(([key, ledger]) => ledger >= first && mayVote(key));
       const heard = new Set([report.key, ...fresh.map(([key]) => key)]);
       const sets = trust.setsOf(report);
-      const parts = [...heard].map((key) => `${key} ${remember(numbers, sets.get(key), () => numbers.size)}`);
-      return remember(shared, parts.toSorted().join(), () => ({ heard, quorum: new Quorum(sets, heard) }));
+      const parts = [...heard].map(
+        (key) => `${key} ${getOrInsert(numbers, sets.get(key), () => numbers.size)}`,
+      );
+      return getOrInsert(shared, parts.toSorted().join(), () => ({ heard, quorum: new Quorum(sets, heard) }));
     };
     this.views = new Map(reports.filter(isClosing).map((report) => [report, viewOf(report)]));
     this.voters = new Set([...shared.values()].flatMap(({ heard }) => [...heard]));

@@ -1,8 +1,8 @@
+import { Memo } from "../../lib/memo/Memo.ts";
 import { mayShareNetwork, mayVote } from "../../webhook/provision/survey/podHealth.ts";
 import { CoreNetwork } from "./CoreNetwork.ts";
 import { type CoreReport, isClosing } from "./CoreReport.ts";
 import type { Survey, Validator } from "./CoreSurvey.ts";
-import { remember } from "./remember.ts";
 
 function haveOneController(one: Validator, other: Validator): boolean {
   const [first, second] = [one, other].map(
@@ -26,9 +26,9 @@ export class Neighborhood {
   readonly #validators: readonly Validator[];
   readonly #closing: readonly Validator[];
   readonly #absent: readonly Validator[];
-  readonly #networks = new Map<string, CoreNetwork>();
+  readonly #networks = new Memo<CoreNetwork>();
   /** For each Core, the keys that it follows and that no Core here answered with. */
-  readonly #unclaimed = new Map<CoreReport, readonly string[]>();
+  readonly #unclaimed = new Memo<readonly string[]>();
   /** By the pod's name. */
   #keysSeen: ReadonlyMap<string | undefined, readonly string[]> | undefined;
 
@@ -50,7 +50,7 @@ export class Neighborhood {
 
   /** The Cores that answer with the same passphrase. */
   networkOf({ network }: CoreReport): CoreNetwork {
-    return remember(this.#networks, network, () => {
+    return this.#networks.get(network, [], () => {
       const cores = this.#validators.flatMap(({ core, name }) =>
         core.state === "answers" && core.report.network === network ? [{ name, report: core.report }] : [],
       );
@@ -99,7 +99,7 @@ export class Neighborhood {
   ): boolean {
     const network = this.networkOf(own);
     const unclaimed = circle.flatMap((one) =>
-      remember(this.#unclaimed, one, () =>
+      this.#unclaimed.get(one, [], () =>
         [...network.trust.followedBy(one)].filter((key) => network.nameOf(key) === undefined),
       ),
     );

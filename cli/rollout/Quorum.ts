@@ -1,5 +1,5 @@
 import { isSatisfied, keysOf, largestQuorum, type QuorumSet } from "../../lib/contract/QuorumSet.ts";
-import { remember } from "./remember.ts";
+import { getOrInsert } from "./getOrInsert.ts";
 
 /** The largest quorum among some validators, and what it would lose. Validators that share a set object cost as one. */
 export class Quorum {
@@ -10,7 +10,7 @@ export class Quorum {
   constructor(sets: ReadonlyMap<string, QuorumSet>, present: Iterable<string>) {
     this.members = largestQuorum(sets, present);
     for (const [set, owners] of Map.groupBy(this.members, (key) => sets.get(key)))
-      if (set) for (const key of keysOf(set)) remember(this.#namedBy, key, () => []).push([set, owners]);
+      if (set) for (const key of keysOf(set)) getOrInsert(this.#namedBy, key, () => []).push([set, owners]);
   }
 
   /** The members among `gone`, and those that have no quorum without them. Looks only at sets that lose a member. */

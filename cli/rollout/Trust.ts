@@ -1,7 +1,8 @@
 import type { CoreReport } from "./CoreReport.ts";
 import { Quorum } from "./Quorum.ts";
 import { innerSetsOf, keysOf, type QuorumSet } from "../../lib/contract/QuorumSet.ts";
-import { remember } from "./remember.ts";
+import { Memo } from "../../lib/memo/Memo.ts";
+import { getOrInsert } from "./getOrInsert.ts";
 
 const emptySet: QuorumSet = { threshold: 0, members: [] };
 
@@ -22,7 +23,7 @@ export class Trust {
   readonly #followed = new Map<CoreReport, ReadonlySet<string>>();
   readonly #followers = new Map<string, CoreReport[]>();
   readonly #innerSets = new Map<string, QuorumSet[]>();
-  readonly #reach = new Map<QuorumSet, ReadonlySet<string>>();
+  readonly #reach = new Memo<ReadonlySet<string>>();
   readonly #watchers: ReadonlySet<string>;
   readonly #withEveryone: Quorum;
 
@@ -39,7 +40,7 @@ export class Trust {
     for (const key of this.#watchers) this.#sets.delete(key);
     const inner = [...new Set(this.#sets.values())].flatMap(innerSetsOf).map((set) => this.#intern(set));
     for (const set of new Set(inner))
-      for (const key of keysOf(set)) remember(this.#innerSets, key, () => []).push(set);
+      for (const key of keysOf(set)) getOrInsert(this.#innerSets, key, () => []).push(set);
     const everyone = [...named, ...this.#sets.keys()];
     this.#withEveryone = new Quorum(
       new Map(everyone.map((key) => [key, this.#sets.get(key) ?? emptySet])),
@@ -71,7 +72,7 @@ export class Trust {
   leadsTo(validator: string, key: string): boolean | undefined {
     const first = this.#sets.get(validator);
     if (!first) return undefined;
-    const reach = remember(this.#reach, first, () => {
+    const reach = this.#reach.get(first, [], () => {
       const sets = new Set([first]);
       for (const set of sets) for (const one of keysOf(set)) sets.add(this.#sets.get(one) ?? emptySet);
       return new Set([...sets].flatMap(keysOf));
@@ -93,7 +94,7 @@ export class Trust {
   }
 
   #intern(set: QuorumSet): QuorumSet {
-    return remember(this.#distinct, JSON.stringify(set), () => set);
+    return getOrInsert(this.#distinct, JSON.stringify(set), () => set);
   }
 
   #add(report: CoreReport): void {
@@ -109,6 +110,6 @@ export class Trust {
     for (const set of new Set(sets.values())) for (const key of keysOf(set)) followed.add(key);
     this.#setsOf.set(report, sets);
     this.#followed.set(report, followed);
-    for (const key of followed) remember(this.#followers, key, () => []).push(report);
+    for (const key of followed) getOrInsert(this.#followers, key, () => []).push(report);
   }
 }

@@ -1,6 +1,7 @@
+import { Memo } from "../../lib/memo/Memo.ts";
 import { type CoreReport, isClosing } from "./CoreReport.ts";
 import { Graph } from "./Graph.ts";
-import { remember } from "./remember.ts";
+import { getOrInsert } from "./getOrInsert.ts";
 import type { Trust } from "./Trust.ts";
 
 /** Represents all peers outside the cluster, which are assumed to reach each other. */
@@ -25,7 +26,7 @@ export class VotePaths {
   readonly #outsidePeers: readonly string[];
   readonly #relays = new Map<string, Relays>();
   /** Validators whose votes take the same paths share them. */
-  readonly #shared = new Map<string, Relays>();
+  readonly #shared = new Memo<Relays>();
   readonly #passedOn = new Map<CoreReport, Set<Relays>>();
 
   constructor(reports: readonly CoreReport[], trust: Trust) {
@@ -42,7 +43,7 @@ export class VotePaths {
       const relays = this.#findRelays(voter);
       this.#relays.set(voter, relays);
       for (const core of trust.followersOf(voter))
-        remember(this.#passedOn, core, () => new Set()).add(relays);
+        getOrInsert(this.#passedOn, core, () => new Set()).add(relays);
     }
   }
 
@@ -76,7 +77,7 @@ export class VotePaths {
     const cores = this.#trust.followersOf(voter).filter(isClosing);
     const gates = this.#outsidePeers.filter((peer) => this.#trust.leadsTo(peer, voter) ?? isOutside);
     const keys = cores.map(({ key }) => key);
-    return remember(this.#shared, [isOutside, ...keys, ...gates].join(), () => {
+    return this.#shared.get([isOutside, ...keys, ...gates].join(), [], () => {
       const places = new Map([
         ...keys.map((key) => [key, key] as const),
         ...gates.map((key) => [key, outside] as const),

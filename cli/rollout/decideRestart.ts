@@ -1,9 +1,9 @@
+import { Memo } from "../../lib/memo/Memo.ts";
 import { isInjected } from "../cluster/podContainers.ts";
 import { type CoreReport, isClosing } from "./CoreReport.ts";
 import type { Survey, Validator } from "./CoreSurvey.ts";
 import { decideSpareIn, type NamedCore, type SpareDecision } from "./decideSpare.ts";
 import { Neighborhood } from "./Neighborhood.ts";
-import { remember } from "./remember.ts";
 
 /** `unknown`: a Core that matters can't be asked. */
 export interface RestartDecision {
@@ -30,10 +30,10 @@ export function isUp(validator: Validator): boolean {
 }
 
 /** Each list of validators is analyzed once, because a rollout asks about every pod in it. Keyed by its first entry. */
-const neighborhoods = new WeakMap<object, Neighborhood[]>();
+const neighborhoods = new Memo<Neighborhood[]>();
 
 function neighborhoodOf({ validators }: Survey): Neighborhood {
-  const known = remember(neighborhoods, validators[0] ?? validators, () => []);
+  const known = neighborhoods.get(validators[0] ?? validators, [], () => []);
   const found = known.find((one) => one.isOf(validators));
   if (found) return found;
   const neighborhood = new Neighborhood(validators);

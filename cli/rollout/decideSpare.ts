@@ -2,7 +2,7 @@ import { CoreNetwork } from "./CoreNetwork.ts";
 import { type CoreReport, isClosing, type NamedCore } from "./CoreReport.ts";
 import type { Hearing, View } from "./Hearing.ts";
 import { isSatisfied, keysOf, type QuorumSet } from "../../lib/contract/QuorumSet.ts";
-import { remember } from "./remember.ts";
+import { Memo } from "../../lib/memo/Memo.ts";
 
 export type { NamedCore };
 
@@ -58,9 +58,9 @@ function* viewers(
 /** Why a remaining Core needs the target's vote now. */
 function objectionOfFollowers(given: Case): string | undefined {
   const { network, target } = given;
-  const losses = new Map<View, ReadonlySet<string>>();
+  const losses = new Memo<ReadonlySet<string>>();
   for (const [core, view] of viewers(network.trust.followersOf(target.key), given)) {
-    const lost = remember(losses, view, () => view.quorum.lostWithout([target.key]));
+    const lost = losses.get(view, [], () => view.quorum.lostWithout([target.key]));
     if (view.quorum.members.has(core.key) && !lost.has(core.key)) continue;
     const missing = describeMissing(network.trust.followedBy(core), view.heard, given);
     return `${describe([core.key], given)} would have no quorum without it${missing}`;

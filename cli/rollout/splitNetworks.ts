@@ -1,4 +1,4 @@
-import { remember } from "./remember.ts";
+import { getOrInsert } from "./getOrInsert.ts";
 
 interface Trusting {
   readonly key: string;
@@ -19,7 +19,7 @@ function splitByTrust<T extends Trusting>(reports: readonly T[]): readonly (read
   const keysKnownTo = ({ key, sets }: T): readonly string[] => [key, ...sets.keys()];
   const knowers = new Map<string, T[]>();
   for (const report of reports)
-    for (const key of keysKnownTo(report)) remember(knowers, key, () => []).push(report);
+    for (const key of keysKnownTo(report)) getOrInsert(knowers, key, () => []).push(report);
   const firstOf = new Map<T, T>();
   for (const first of reports) {
     const found = new Set(firstOf.has(first) ? [] : [first]);

@@ -1,4 +1,5 @@
 import { hash } from "node:crypto";
+import { Memo } from "../memo/Memo.ts";
 import { formerNameOf, withCanonicalName } from "./formerList.ts";
 import { configMapKeys } from "./names.ts";
 import { hasUnknownNetwork, knownPassphrases, networkOf, unknownNetwork } from "./networks.ts";
@@ -71,14 +72,10 @@ export function peerBytes(peer: Peer): number {
 }
 
 /** A new view keeps most entries of the last one. */
-const renderedPeers = new WeakMap<Peer, string>();
+const renderedPeers = new Memo<string>();
 
 function lineOf(peer: Peer): string {
-  const known = renderedPeers.get(peer);
-  if (known !== undefined) return known;
-  const line = renderPeer(peer);
-  renderedPeers.set(peer, line);
-  return line;
+  return renderedPeers.get(peer, [], () => renderPeer(peer));
 }
 
 /** peers.json for peers that are in document order (comparePeers). */

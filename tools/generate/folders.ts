@@ -9,7 +9,12 @@ export interface Folder {
 
 /** The folders of the programs, in the order in which ARCHITECTURE.md lists them. */
 export const folders: readonly Folder[] = [
-  { path: "lib/contract", holds: "names, settings, status codes, the peer document", mayImport: [] },
+  { path: "lib/memo", holds: "memoization", mayImport: [] },
+  {
+    path: "lib/contract",
+    holds: "names, settings, status codes, the peer document",
+    mayImport: ["lib/memo"],
+  },
   { path: "lib/runtime", holds: "clock, deadlines, backoff, tasks, log", mayImport: [] },
   {
     path: "lib/kube",
@@ -25,12 +30,12 @@ export const folders: readonly Folder[] = [
   {
     path: "agent",
     holds: "settings and wiring",
-    mayImport: ["lib/contract", "lib/runtime", "lib/kube", "agent/*"],
+    mayImport: ["lib/memo", "lib/contract", "lib/runtime", "lib/kube", "agent/*"],
   },
   {
     path: "agent/discover",
     holds: "API objects to a picture of the validators",
-    mayImport: ["lib/contract", "lib/runtime", "lib/kube", "agent"],
+    mayImport: ["lib/memo", "lib/contract", "lib/runtime", "lib/kube", "agent"],
   },
   {
     path: "agent/publish",
@@ -41,7 +46,7 @@ export const folders: readonly Folder[] = [
   {
     path: "agent/apply",
     holds: "which peers Core gets, and when",
-    mayImport: ["lib/contract", "lib/runtime", "agent", "agent/core", "agent/files"],
+    mayImport: ["lib/memo", "lib/contract", "lib/runtime", "agent", "agent/core", "agent/files"],
   },
   {
     path: "agent/core",

@@ -1,15 +1,15 @@
-import type { PeerSelectionStatus } from "../../../lib/contract/status/AgentStatus.ts";
+import type { ListDifference, PeerSelectionStatus } from "../../../lib/contract/status/AgentStatus.ts";
 import { peerSourceNames } from "../../../lib/contract/status/statusCodes.ts";
 import { hasUnknownNetwork } from "../../../lib/contract/networks.ts";
 import { type AnyPeer, tenantOf } from "../../../lib/contract/Peer.ts";
 import { hashAddresses } from "../../../lib/contract/renderPeers.ts";
+import { Memo } from "../../../lib/memo/Memo.ts";
 import type { Clock } from "../../../lib/runtime/Clock.ts";
 import type { Log } from "../../../lib/runtime/Log.ts";
 import type { MountedDocument } from "../../files/MountedList.ts";
-import { freshForMs, type PeerView, type PeerViewReader } from "../../PeerView.ts";
+import { freshForMs, type PeerViewReader } from "../../PeerView.ts";
 import { choosePeers, type ChosenPeers, type ViewCandidate } from "./choosePeers.ts";
 import { compareLists, listsDiffer } from "./compareLists.ts";
-import { rememberLast } from "./rememberLast.ts";
 import { StaticPeers } from "./StaticPeers.ts";
 
 interface PeerSelectionOptions {
@@ -36,22 +36,18 @@ const recheckMs = 5_000;
 export class PeerSelection {
   readonly #options: PeerSelectionOptions;
   readonly #startedAt: number;
-  readonly #static = rememberLast((own: readonly AnyPeer[]) => new StaticPeers(own));
+  readonly #static = new Memo<StaticPeers>();
   /** When the view was first found stale, in monotonic milliseconds. */
   #staleSince: number | undefined;
   /** When the view and the mounted list were first found to differ, in monotonic milliseconds. */
   #differsSince: number | undefined;
   #chosen: ChosenPeers | undefined;
   /** All peers of a view. The same view gives the same array, so that assessPeering can reuse its plan. */
-  readonly #peersOf = rememberLast(({ named = [], peers }: PeerView) => [...peers, ...named]);
-  readonly #confine = rememberLast((peers: readonly AnyPeer[]) => {
-    const { onlyNamespace } = this.#options;
-    if (onlyNamespace === undefined) return peers;
-    return peers.filter((peer) => peer.nodeType === "External" || tenantOf(peer) === onlyNamespace);
-  });
+  readonly #allPeers = new Memo<readonly AnyPeer[]>();
+  readonly #confined = new Memo<readonly AnyPeer[]>();
   /** A list that lags behind the view stays the same for many checks. */
-  readonly #differ = rememberLast(listsDiffer);
-  readonly #compareLists = rememberLast(compareLists);
+  readonly #differs = new Memo<boolean>();
+  readonly #difference = new Memo<ListDifference>();
 
   constructor(options: PeerSelectionOptions) {
     this.#options = options;
@@ -76,7 +72,9 @@ export class PeerSelection {
     const staticPeers = this.#options.view.current()?.staticPeers ?? this.#options.staticPeers;
     this.#chosen = chosen && {
       ...chosen,
-      peers: this.#static(staticPeers).joinedTo(this.#confine(chosen.peers)),
+      peers: this.#static
+        .get(this, [staticPeers], () => new StaticPeers(staticPeers))
+        .joinedTo(this.#confine(chosen.peers)),
       since: this.#inUseSince(chosen),
     };
     return this.#chosen;
@@ -97,7 +95,7 @@ export class PeerSelection {
     const differs =
       this.#differsSince !== undefined && list && viewed
         ? {
-            ...this.#compareLists(viewed, list),
+            ...this.#difference.get(this, [viewed, list], () => compareLists(viewed, list)),
             seconds: Math.round((clock.monotonic() - this.#differsSince) / 1_000),
           }
         : undefined;
@@ -116,12 +114,20 @@ export class PeerSelection {
     return this.#differsSince === undefined ? 0 : this.#options.clock.monotonic() - this.#differsSince;
   }
 
+  #confine(peers: readonly AnyPeer[]): readonly AnyPeer[] {
+    const { onlyNamespace } = this.#options;
+    if (onlyNamespace === undefined) return peers;
+    return this.#confined.get(this, [peers], () =>
+      peers.filter((peer) => peer.nodeType === "External" || tenantOf(peer) === onlyNamespace),
+    );
+  }
+
   #observeView(): ViewCandidate | undefined {
     const { clock, view } = this.#options;
     const current = view.current();
     const hash = view.hash();
     if (!current || hash === undefined) return undefined;
-    const peers = this.#peersOf(current);
+    const peers = this.#allPeers.get(this, [current], () => [...current.peers, ...(current.named ?? [])]);
     const [now, age] = [clock.monotonic(), view.age()];
     if (age < freshForMs) this.#staleSince = undefined;
     else this.#staleSince ??= now;
@@ -164,7 +170,7 @@ export class PeerSelection {
       view?.fresh === true &&
       list !== undefined &&
       list.hash !== view.hash &&
-      this.#differ(view.peers, list.peers);
+      this.#differs.get(this, [view.peers, list.peers], () => listsDiffer(view.peers, list.peers));
     this.#differsSince = differs ? (this.#differsSince ?? clock.monotonic()) : undefined;
   }
 }

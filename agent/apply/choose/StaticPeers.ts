@@ -1,9 +1,10 @@
 import type { AnyPeer } from "../../../lib/contract/Peer.ts";
-import { rememberLast } from "./rememberLast.ts";
+import { Memo } from "../../../lib/memo/Memo.ts";
 
 /** An agent's static peers. They apply whichever source the other peers come from. */
 export class StaticPeers {
   readonly #own: readonly AnyPeer[];
+  readonly #joined = new Memo<readonly AnyPeer[]>();
 
   constructor(own: readonly AnyPeer[]) {
     this.#own = own;
@@ -13,7 +14,9 @@ export class StaticPeers {
    * Adds the missing static peers, even if another entry claims their address for another network.
    * Returns the same array for the same array, so that assessPeering can reuse its plan.
    */
-  readonly joinedTo = rememberLast((peers: readonly AnyPeer[]) => this.#join(peers));
+  joinedTo(peers: readonly AnyPeer[]): readonly AnyPeer[] {
+    return this.#joined.get(this, [peers], () => this.#join(peers));
+  }
 
   #join(peers: readonly AnyPeer[]): readonly AnyPeer[] {
     const listed = peers.filter(({ nodeType }) => nodeType === "External");

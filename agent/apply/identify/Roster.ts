@@ -1,10 +1,10 @@
 import { type AnyPeer, tenantOf } from "../../../lib/contract/Peer.ts";
+import { Memo } from "../../../lib/memo/Memo.ts";
 import type { AgentSettings } from "../../agentSettings.ts";
 import type { PeerProbes } from "../../core/PeerProbes.ts";
 import type { Question } from "../../core/Question.ts";
 import type { Peering } from "../choose/assessPeering.ts";
 import { ringDistance } from "../choose/planDialing.ts";
-import { rememberLast } from "../choose/rememberLast.ts";
 import { lowestRanked } from "../choose/rendezvous.ts";
 import type { CoreObservation } from "../observe/observeCore.ts";
 import { validatorKey } from "./PeerTarget.ts";
@@ -67,18 +67,7 @@ function identityKey(peer: AnyPeer): string {
 export class Roster {
   readonly #options: RosterOptions;
   #identities: ReadonlyMap<string, Identity> = new Map();
-
-  /** The planned peers, then the nearest on the ring, trusted ones first. */
-  readonly #candidates = rememberLast(
-    (others: Peering["others"], planned: Peering["planned"], self: Peering["self"]): readonly AnyPeer[] => {
-      if (planned.length === others.length) return planned;
-      const distanceOf = ringDistance(self);
-      const rankOf = (peer: AnyPeer): number => distanceOf(peer) + (this.#isTrusted(peer) ? 0 : 2 ** 32);
-      const nearest = lowestRanked(others, maxAsked, rankOf, () => 1);
-      const addresses = new Set(planned.map(({ peerString }) => peerString));
-      return [...planned, ...nearest.filter(({ peerString }) => !addresses.has(peerString))];
-    },
-  );
+  readonly #candidates = new Memo<readonly AnyPeer[]>();
 
   constructor(options: RosterOptions) {
     this.#options = options;
@@ -127,6 +116,16 @@ export class Roster {
   }
 
   /** Only the administrator names static peers. */
+  /** The planned peers, then the nearest on the ring, trusted ones first. */
+  #rank({ others, planned, self }: Pick<Peering, "others" | "planned" | "self">): readonly AnyPeer[] {
+    if (planned.length === others.length) return planned;
+    const distanceOf = ringDistance(self);
+    const rankOf = (peer: AnyPeer): number => distanceOf(peer) + (this.#isTrusted(peer) ? 0 : 2 ** 32);
+    const nearest = lowestRanked(others, maxAsked, rankOf, () => 1);
+    const addresses = new Set(planned.map(({ peerString }) => peerString));
+    return [...planned, ...nearest.filter(({ peerString }) => !addresses.has(peerString))];
+  }
+
   #isTrusted(peer: AnyPeer): boolean {
     const isOwn = peer.cluster === undefined && tenantOf(peer) === this.#options.settings.pod.namespace;
     return isOwn || peer.nodeType === "External";
@@ -142,7 +141,10 @@ export class Roster {
     );
     const connected = [...ids.keys()].flatMap((address) => entriesAt.get(address)?.[0] ?? []);
     const peers = new Map(
-      [...connected, ...this.#candidates(others, planned, self)].map((peer) => [peer.peerString, peer]),
+      [
+        ...connected,
+        ...this.#candidates.get(this, [others, planned, self], () => this.#rank({ others, planned, self })),
+      ].map((peer) => [peer.peerString, peer]),
     );
     return [...peers.values()].map((peer) => {
       const address = chosen?.podAddresses?.get(peer.peerString) ?? peer.peerString;

@@ -1,8 +1,8 @@
 import { compareText } from "../../../lib/contract/Peer.ts";
 import { addressFault, isIpv4 } from "../../../lib/contract/ipv4.ts";
+import { Memo } from "../../../lib/memo/Memo.ts";
 import type { ObservedSlice } from "../read/readEndpointSlice.ts";
 import { areDistinct, dropStale, type ObservedAddress } from "./dropStale.ts";
-import { Memo } from "./Memo.ts";
 import { leaveOut, type NoEntry } from "./omissions.ts";
 
 /** Breaks ties by address and pod. */

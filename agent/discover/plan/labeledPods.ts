@@ -1,7 +1,7 @@
 import { compareText } from "../../../lib/contract/Peer.ts";
+import { Memo } from "../../../lib/memo/Memo.ts";
 import type { ObservedNetwork } from "../read/observedNetwork.ts";
 import { compareWritten, type ObservedSlice } from "../read/readEndpointSlice.ts";
-import { Memo } from "./Memo.ts";
 import { defaultPeerPort } from "./planStellarNode.ts";
 
 /** By pod name, slices that hold only that pod's endpoint, at its own port. */

@@ -1,5 +1,6 @@
 import { isHelperOf } from "../../../lib/contract/operatorHelpers.ts";
 import { compareText, isNamed, podsOfNode } from "../../../lib/contract/Peer.ts";
+import { Memo } from "../../../lib/memo/Memo.ts";
 import type { ObservedNetwork } from "../read/observedNetwork.ts";
 import type { ObservedSlice } from "../read/readEndpointSlice.ts";
 import type { LoadBalancer } from "../read/readLoadBalancer.ts";
@@ -8,7 +9,6 @@ import { dropStale } from "./dropStale.ts";
 import { type Entry, omitTwoNetworks } from "./Entry.ts";
 import { limitSlices } from "./limitSlices.ts";
 import { groupByPod, networksOfPods, type SlicesByPod, withPortsOfPods } from "./labeledPods.ts";
-import { Memo } from "./Memo.ts";
 import { type Admittance, gather, type Gathered, type NoEntry, type Owner } from "./omissions.ts";
 import { explainExclusion } from "./CountedNamespaces.ts";
 import { groupByService, planService, type ServiceEntry, unknownNetwork } from "./planService.ts";

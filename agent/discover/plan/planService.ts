@@ -1,12 +1,12 @@
 import { unknownNetwork as unknownName } from "../../../lib/contract/networks.ts";
 import { compareText } from "../../../lib/contract/Peer.ts";
+import { Memo } from "../../../lib/memo/Memo.ts";
 import { type ObservedSlice, compareWritten } from "../read/readEndpointSlice.ts";
 import type { LoadBalancer } from "../read/readLoadBalancer.ts";
 import type { ObservedNetwork } from "../read/observedNetwork.ts";
 import type { ObservedAddress } from "./dropStale.ts";
 import { type Entry, makePeer } from "./Entry.ts";
 import { findEndpoints } from "./findEndpoints.ts";
-import { Memo } from "./Memo.ts";
 import { type Admittance, type NoEntry, checkNetwork, leaveOut } from "./omissions.ts";
 import { explainExclusion } from "./CountedNamespaces.ts";
 import { isValidator } from "./planStellarNode.ts";

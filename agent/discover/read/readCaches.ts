@@ -3,15 +3,15 @@ import { compareWritten, type ObservedSlice, readEndpointSlice } from "./readEnd
 import { readLoadBalancer } from "./readLoadBalancer.ts";
 import { readStellarNode } from "./readStellarNode.ts";
 import type { Cache } from "../../../lib/kube/reflector/ReflectorSet.ts";
+import { Memo } from "../../../lib/memo/Memo.ts";
 
 /** Makes a function that reads the objects of a cache, each version once. */
 function reader<T>(read: (object: KubeObject) => T | undefined): (cache: Cache) => T[] {
-  const known = new WeakMap<KubeObject, T | undefined>();
+  const known = new Memo<T | undefined>();
   return ({ reflector }) => {
     const all: T[] = [];
     for (const object of reflector.items().values()) {
-      if (!known.has(object)) known.set(object, read(object));
-      const value = known.get(object);
+      const value = known.get(object, [], () => read(object));
       if (value !== undefined) all.push(value);
     }
     return all;

@@ -1,6 +1,7 @@
 import { hash } from "node:crypto";
 import { isPortLabel } from "../../../lib/contract/validatorServices.ts";
 import type { ConfigMap, RoleBinding } from "../../../lib/kube/KubeObject.ts";
+import { Memo } from "../../../lib/memo/Memo.ts";
 import { TokenBucket } from "../../../lib/runtime/TokenBucket.ts";
 import { copiedAnnotations } from "../plan/list/listIntegrity.ts";
 import { objectId, type ProvisionAction } from "../plan/ProvisionAction.ts";
@@ -28,7 +29,7 @@ interface Repairs {
  */
 export class RepairLimiter {
   readonly #objects = new Map<string, Repairs>();
-  readonly #digests = new WeakMap<object, string>();
+  readonly #digests = new Memo<string>();
 
   /** Returns false if the action is a repair that must wait. */
   admits(action: ProvisionAction, now: number): boolean {
@@ -87,10 +88,6 @@ export class RepairLimiter {
 
   /** Copies share the list's data. */
   #digestOf(data: Readonly<Record<string, string>>): string {
-    const known = this.#digests.get(data);
-    if (known !== undefined) return known;
-    const digest = hash("sha256", JSON.stringify(data));
-    this.#digests.set(data, digest);
-    return digest;
+    return this.#digests.get(data, [], () => hash("sha256", JSON.stringify(data)));
   }
 }
