@@ -1,4 +1,3 @@
-import type { AgentStatus } from "../lib/contract/status/AgentStatus.ts";
 import { formatLeaseHolder } from "../lib/contract/leaseHolder.ts";
 import { EventRecorder } from "../lib/kube/EventRecorder.ts";
 import type { KubeApi } from "../lib/kube/KubeApi.ts";
@@ -21,7 +20,7 @@ import type { DirectoryAccess } from "./files/DirectoryAccess.ts";
 import { PodEvents } from "./PodEvents.ts";
 import { Publisher } from "./publish/Publisher.ts";
 import type { PublishMetrics } from "./publish/PublishMetrics.ts";
-import { type DeprecatedStatus, withDeprecatedFields } from "./status/deprecated.ts";
+import { type StatusAnswer, withDeprecatedFields } from "./status/deprecated.ts";
 
 export interface AgentMetricsSinks {
   readonly discovery: DiscoveryMetrics;
@@ -143,7 +142,7 @@ export class Agent {
   }
 
   /** The answer to `/status`. */
-  status(): AgentStatus & DeprecatedStatus {
+  status(): StatusAnswer {
     const { settings, version } = this.#options;
     return withDeprecatedFields({
       version,

@@ -27,7 +27,7 @@ interface DocumentsStatus {
   readonly file: MountedStatus;
 }
 
-export interface DeprecatedStatus {
+interface DeprecatedStatus {
   /** @deprecated Use `peers`, `discovery` and `file`. */
   readonly documents: DocumentsStatus;
   readonly apply: {
@@ -41,6 +41,9 @@ export interface DeprecatedStatus {
   };
 }
 
+/** The whole answer to `/status`. */
+export type StatusAnswer = AgentStatus & DeprecatedStatus;
+
 interface DeprecatedInfo extends CoreInfo {
   /** @deprecated Use `ledgerAgeSeconds`. */
   readonly ledgerAge: number;
@@ -50,7 +53,7 @@ interface DeprecatedInfo extends CoreInfo {
  * Adds the deprecated fields of `/status`. Peers have a revision only while the mounted list has the same hash, or
  * differs only in the networks that the leader has named.
  */
-export function withDeprecatedFields(status: AgentStatus): AgentStatus & DeprecatedStatus {
+export function withDeprecatedFields(status: AgentStatus): StatusAnswer {
   const { apply, discovery, file, peers } = status;
   const isNamedOnly =
     unknownNetwork in discovery.peersByNetwork && peers.source === "picture" && !peers.differs;

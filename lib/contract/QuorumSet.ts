@@ -25,6 +25,7 @@ export function readQuorumSet(value: unknown, depth = 0): QuorumSet | undefined 
 
 /** A quorum set as Core writes it: the threshold and the members. */
 export interface WrittenQuorumSet {
+  /** @schema {"type": "integer"} */
   readonly t: number;
   readonly v: readonly (string | WrittenQuorumSet)[];
 }

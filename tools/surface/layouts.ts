@@ -4,7 +4,7 @@ import { resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { ParseArgsOptionsConfig } from "node:util";
 import type { Command } from "../../cli/command/Command.ts";
-import type { Declaration } from "./readTypeFields.ts";
+import type { Declaration } from "../generate/readTypes.ts";
 
 /** Where a tree keeps its public names. Paths are relative to the working directory. */
 export interface Layout {

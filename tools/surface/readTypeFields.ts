@@ -1,13 +1,6 @@
-import { readFileSync } from "node:fs";
-import { resolve } from "node:path";
-import { API, type Checker, SignatureKind, type Type, TypeFlags } from "typescript/unstable/sync";
+import { type Checker, type Type, TypeFlags } from "typescript/unstable/sync";
+import { type Declaration, findType, readTypes } from "../generate/readTypes.ts";
 import { type Names, typeOf } from "./Surface.ts";
-
-/** The type of a JSON output: an interface, a type alias, or the return type of a method without parameters. */
-export interface Declaration {
-  readonly file: string;
-  readonly name: string;
-}
 
 const primitives = [
   [TypeFlags.Undefined, "absent"],
@@ -69,44 +62,19 @@ class FieldReader {
   }
 }
 
-function findType(checker: Checker, { file, name }: Declaration): Type | undefined {
-  const pattern = new RegExp(`(?<=\\b(?:interface|type) )${name}\\b|(?<=^  )(${name})\\(\\)`, "m");
-  const found = pattern.exec(readFileSync(file, "utf8"));
-  const symbol = found && checker.getSymbolAtPosition(resolve(file), found.index);
-  if (!symbol) throw new Error(`${file} does not declare ${name}: update tools/surface/layouts.ts`);
-  if (found[1] === undefined) return checker.getDeclaredTypeOfSymbol(symbol);
-  const method = checker.getTypeOfSymbol(symbol);
-  const [signature] = method ? checker.getSignaturesOfType(method, SignatureKind.Call) : [];
-  return signature && checker.getReturnTypeOfSignature(signature);
-}
-
 /**
  * The fields of JSON outputs, as the compiler sees their types in the working directory. Each value of an enumeration
  * is a name of its own, `PATH=VALUE`.
  */
 export function readTypeFields(outputs: Readonly<Record<string, Declaration>>): Record<string, Names> {
-  // This project exists only in memory. It spares the compiler the tests and tools.
-  const project = resolve("tsconfig.surface.json");
   const files = Object.values(outputs).map(({ file }) => file);
-  const config = JSON.stringify({ extends: "./tsconfig.json", include: [], files });
-  const api = new API({
-    cwd: process.cwd(),
-    fs: {
-      fileExists: (file) => file === project || undefined,
-      readFile: (file) => (file === project ? config : undefined),
-    },
-  });
-  try {
-    const checker = api.updateSnapshot({ openProjects: [project] }).getProject(project)?.checker;
-    if (!checker) throw new Error("the compiler could not open the project");
-    return Object.fromEntries(
+  return readTypes(files, (checker) =>
+    Object.fromEntries(
       Object.entries(outputs).map(([output, declaration]) => {
         const reader = new FieldReader(checker);
         reader.read("", [findType(checker, declaration)]);
         return [output, reader.names];
       }),
-    );
-  } finally {
-    api.close();
-  }
+    ),
+  );
 }

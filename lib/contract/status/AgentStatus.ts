@@ -1,4 +1,5 @@
 import type { WrittenQuorumSet } from "../QuorumSet.ts";
+import type { Count } from "./Count.ts";
 import type { Quorum } from "./Quorum.ts";
 import type {
   AbleReason,
@@ -12,7 +13,7 @@ import type {
   WithholdReason,
 } from "./statusCodes.ts";
 
-/** An agent's answer to `/status`, as agentStatus.schema.json describes it. Undefined fields are absent. */
+/** An agent's answer to `/status`, from which agentStatus.schema.json is generated. Undefined fields are absent. */
 export interface AgentStatus {
   readonly version: string;
   readonly pod: {
@@ -33,7 +34,7 @@ export interface AgentStatus {
 
 /** The state of the election as this process knows it. */
 export type Leadership =
-  | { readonly role: "leading"; readonly epoch: number }
+  | { readonly role: "leading"; readonly epoch: Count }
   /** `holder` is the Lease's holderIdentity; empty if the Lease is free. */
   | { readonly role: "following"; readonly holder: string }
   | { readonly role: "unknown" };
@@ -54,7 +55,7 @@ export interface NamespacesStatus {
   readonly counted: "all" | "enabled" | "own";
   /** The first of these namespaces by name; empty for `all`. */
   readonly names: readonly string[];
-  readonly count: number;
+  readonly count: Count;
 }
 
 /** The agent's own view of the validators. Fields are null if they are unknown before the first view. */
@@ -64,12 +65,12 @@ export interface DiscoveryStatus {
   readonly ageSeconds: number | null;
   /** SHA-256 in hex of the peers.json for this view. */
   readonly hash: string | null;
-  readonly peers: number;
-  readonly peersByNetwork: Readonly<Record<string, number>>;
+  readonly peers: Count;
+  readonly peersByNetwork: Readonly<Record<string, Count>>;
   readonly namespaces: NamespacesStatus | null;
   /** A sample across namespaces. The metric has the number for each reason. */
   readonly omissions: readonly Omission[];
-  readonly omissionCount: number;
+  readonly omissionCount: Count;
   /** Why no validator is listed, if the cluster itself is the reason. */
   readonly nobody: string | null;
   /** The current error for each kind. */
@@ -78,7 +79,7 @@ export interface DiscoveryStatus {
 
 export interface PublisherStatus {
   /** Only while leading. */
-  readonly epoch?: number;
+  readonly epoch?: Count;
   /** The stored revision, as last seen while leading. */
   readonly revision?: string;
   /** Time of this agent's last write, RFC 3339. */
@@ -99,7 +100,7 @@ export interface ListDifference {
   /** In the list but not in the view. */
   readonly extra: readonly string[];
   /** Total number of differing entries. */
-  readonly count: number;
+  readonly count: Count;
 }
 
 export interface PeerSelectionStatus {
@@ -174,17 +175,17 @@ export interface PeerRefusal {
   /** Why the agent drops no connection for it; absent if no drop would help. */
   readonly noDrop?: NoDropReason;
   /** With `backoff`: time until the agent may drop a connection for it again. */
-  readonly retryInSeconds?: number;
+  readonly retryInSeconds?: Count;
 }
 
 /** The agent's DROP_PEERS, and the connections that it has dropped since it started, by reason. */
 export interface DropsStatus {
   readonly setting: "never" | "dead" | "auto";
-  readonly dead: number;
-  readonly room: number;
+  readonly dead: Count;
+  readonly room: Count;
   /** Agents before 0.4.0 report neither. */
-  readonly yield?: number;
-  readonly undo?: number;
+  readonly yield?: Count;
+  readonly undo?: Count;
 }
 
 export interface PeerStatus {
@@ -206,7 +207,7 @@ export interface PeerStatus {
   readonly detail?: string;
   readonly refusal?: PeerRefusal;
   /** Attempts to connect since the last connection. */
-  readonly attempts: number;
+  readonly attempts: Count;
 }
 
 /** The result of config-reload since Core started. */
@@ -234,15 +235,16 @@ export interface SharedNodeId {
 /** An `ip:port` at which Core sees several peers, as behind a mesh proxy. Core floods a message to only one of them. */
 export interface SharedAddress {
   readonly address: string;
-  readonly peers: number;
+  /** @schema {"minimum": 2} */
+  readonly peers: Count;
 }
 
 /** Core lacks its quorum and dials nobody, because listed validators hold its outbound slots. */
 export interface NoRoom {
   /** Core dials only while it has fewer outbound peers. */
-  readonly limit: number;
+  readonly limit: Count;
   /** The number of outbound peers that are listed validators. */
-  readonly validators: number;
+  readonly validators: Count;
   /** Why the agent gives no slot back. */
   readonly noDrop: NoDropReason;
 }
@@ -252,7 +254,7 @@ export interface UndoneDrop {
   readonly address: string;
   readonly nodeId: string;
   /** Time until the agent may make room again. */
-  readonly retryInSeconds: number;
+  readonly retryInSeconds: Count;
 }
 
 /** What stands between Core and a quorum outside the list. Agents before 0.4.0 report none of it. */
@@ -286,7 +288,7 @@ export interface ApplierStatus extends PeeringProblems {
     readonly detail: string;
     readonly info: CoreInfo | undefined;
     /** Entries of Core's /peers that could not be read. They count as not connected. */
-    readonly unreadPeers: number;
+    readonly unreadPeers: Count;
     readonly reload: ReloadState;
     /** When Core last answered `/info`, RFC 3339. Agents before 0.4.0 report neither this nor the next two. */
     readonly answeredAt?: string | undefined;
@@ -304,11 +306,11 @@ export interface ApplierStatus extends PeeringProblems {
   /** Core's own node id. The agent asks for it only while a planned peer is unreached. */
   readonly nodeId?: string | undefined;
   /** The most outbound connections that the agent asks for now; absent if Core's quorum set is all listed. */
-  readonly dialBudget?: number | undefined;
+  readonly dialBudget?: Count | undefined;
   /** Agents before 0.3.0 never drop, and don't report it. */
   readonly drops?: DropsStatus;
   /** Number of validators on other networks. */
-  readonly otherNetworks: number;
+  readonly otherNetworks: Count;
   /** Ignored entries, as NAMESPACE/NAME: they claim this validator's own address. */
   readonly usurping: readonly string[];
   /** Ignored entries, as NAMESPACE/NAME at IP:PORT: their addresses can't belong to another host. */

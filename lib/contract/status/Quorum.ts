@@ -1,3 +1,5 @@
+import type { Count } from "./Count.ts";
+
 /**
  * Phases of a ballot. `unknown`: Core has sent none for this ledger. `expired`: it no longer has the quorum set.
  * Source: BallotProtocol::getJsonQuorumInfo in src/scp, v27.1.0.
@@ -10,15 +12,15 @@ const phases = ["PREPARE", "CONFIRM", "EXTERNALIZE", "expired", "unknown"] as co
  * Core does not report is absent.
  */
 export interface Quorum {
-  readonly agree?: number;
-  readonly missing?: number;
-  readonly delayed?: number;
-  readonly disagree?: number;
+  readonly agree?: Count;
+  readonly missing?: Count;
+  readonly delayed?: Count;
+  readonly disagree?: Count;
   /**
    * How many of the others must fail to stop this Core. It is also 0 if they can't stop it, as in a network of one
    * (recorded), and in the phase `unknown`.
    */
-  readonly failAt?: number;
+  readonly failAt?: Count;
   readonly phase?: (typeof phases)[number];
 }
 

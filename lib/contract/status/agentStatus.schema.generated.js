@@ -11,16 +11,16 @@ var fe = (f, t) => () => {
 var ce = fe((be, X) => {
   X.exports = i;
   X.exports.default = i;
-  var G = { "$schema": "http://json-schema.org/draft-07/schema#", "$id": "agentStatus.json", "title": "An agent's answer to /status. Codes are open: another version may have more.", "type": "object", "required": ["version", "pod", "identity", "leadership", "discovery", "publish", "peers", "file", "apply"], "properties": { "version": { "type": "string" }, "pod": { "type": "object", "required": ["namespace", "name", "uid", "ip"], "properties": { "namespace": { "type": "string" }, "name": { "type": "string" }, "uid": { "type": "string" }, "ip": { "type": "string" } } }, "identity": { "type": "string" }, "leadership": { "type": "object", "required": ["role"], "properties": { "role": { "type": "string" }, "epoch": { "type": "integer", "minimum": 0 }, "holder": { "type": "string" } } }, "discovery": { "type": "object", "required": ["configured", "source", "ageSeconds", "hash", "peers", "peersByNetwork", "namespaces", "omissions", "omissionCount", "nobody", "failures"], "properties": { "configured": { "type": "string" }, "source": { "type": ["string", "null"] }, "ageSeconds": { "type": ["number", "null"] }, "hash": { "type": ["string", "null"] }, "peers": { "type": "integer", "minimum": 0 }, "peersByNetwork": { "type": "object", "additionalProperties": { "type": "integer", "minimum": 0 } }, "namespaces": { "type": ["object", "null"], "required": ["counted", "names", "count"], "properties": { "counted": { "type": "string" }, "names": { "type": "array", "items": { "type": "string" } }, "count": { "type": "integer", "minimum": 0 } } }, "omissions": { "type": "array", "items": { "type": "object", "required": ["namespace", "name", "reason", "detail"], "properties": { "namespace": { "type": "string" }, "name": { "type": "string" }, "reason": { "type": "string" }, "detail": { "type": "string" } } } }, "omissionCount": { "type": "integer", "minimum": 0 }, "nobody": { "type": ["string", "null"] }, "failures": { "type": "object", "additionalProperties": { "type": "string" } } } }, "publish": { "type": "object", "properties": { "epoch": { "type": "integer", "minimum": 0 }, "revision": { "type": "string" }, "writtenAt": { "type": "string" }, "withheld": { "type": "object", "required": ["reason", "detail"], "properties": { "reason": { "type": "string" }, "detail": { "type": "string" } } }, "lastError": { "type": "string" }, "refused": { "type": "string" }, "otherWriter": { "type": "string" } } }, "peers": { "type": "object", "required": ["reason"], "properties": { "source": { "type": "string" }, "reason": { "type": "string" }, "hash": { "type": "string" }, "addressHash": { "type": "string" }, "differs": { "type": "object", "required": ["missing", "extra", "count", "seconds"], "properties": { "missing": { "type": "array", "items": { "type": "string" } }, "extra": { "type": "array", "items": { "type": "string" } }, "count": { "type": "integer", "minimum": 0 }, "seconds": { "type": "number" } } } } }, "file": { "type": "object", "properties": { "revision": { "type": "string" }, "hash": { "type": "string" }, "refusal": { "type": "object", "required": ["reason", "detail"], "properties": { "reason": { "type": "string" }, "detail": { "type": "string" } } } } }, "documents": { "type": "object", "description": "Deprecated: use peers, discovery and file." }, "apply": { "type": "object", "required": ["core", "peers", "otherNetworks", "usurping", "special"], "properties": { "network": { "type": "string" }, "documents": { "type": "object", "description": "Deprecated: use peers, discovery and file." }, "revision": { "type": "object", "description": "Deprecated: use peers.hash, applied and confirmed." }, "unlisted": { "type": "array", "description": "Deprecated: use peers.differs.missing." }, "core": { "type": "object", "required": ["verdict", "reason", "detail", "unreadPeers", "reload"], "properties": { "verdict": { "type": "string" }, "reason": { "type": "string" }, "detail": { "type": "string" }, "answeredAt": { "type": "string" }, "failure": { "type": "string" }, "trust": { "type": "object", "required": ["nodeId", "quorumSet"], "properties": { "nodeId": { "type": "string" }, "quorumSet": { "type": "object", "required": ["t", "v"], "properties": { "t": { "type": "integer" }, "v": { "type": "array", "description": "Node ids, and inner sets of the same form." } } }, "missing": { "type": "array", "items": { "type": "string" } } } }, "info": { "type": "object", "required": ["state", "network", "ledgerAgeSeconds", "ledgerNumber", "authenticatedPeers", "pendingPeers", "startedOn", "build"], "properties": { "state": { "type": "string" }, "network": { "type": "string" }, "ledgerAge": { "type": "number", "description": "Deprecated: use ledgerAgeSeconds." }, "ledgerAgeSeconds": { "type": "number" }, "ledgerNumber": { "type": "number" }, "authenticatedPeers": { "type": "number" }, "pendingPeers": { "type": "number" }, "startedOn": { "type": "string" }, "build": { "type": "string" }, "quorum": { "type": "object", "properties": { "agree": { "type": "integer", "minimum": 0 }, "missing": { "type": "integer", "minimum": 0 }, "delayed": { "type": "integer", "minimum": 0 }, "disagree": { "type": "integer", "minimum": 0 }, "failAt": { "type": "integer", "minimum": 0 }, "phase": { "type": "string" } } } } }, "unreadPeers": { "type": "integer", "minimum": 0 }, "reload": { "type": "string" } } }, "applied": { "type": "string" }, "confirmed": { "type": "string" }, "peers": { "type": "array", "items": { "type": "object", "required": ["namespace", "name", "peerString", "planned", "state", "attempts"], "properties": { "cluster": { "type": "string" }, "namespace": { "type": "string" }, "name": { "type": "string" }, "peerString": { "type": "string" }, "planned": { "type": "boolean" }, "state": { "type": "string" }, "nodeId": { "type": "string" }, "direction": { "type": "string" }, "address": { "type": "string" }, "detail": { "type": "string" }, "refusal": { "type": "object", "required": ["reason", "cure"], "properties": { "reason": { "type": "string" }, "cure": { "type": "string" }, "noDrop": { "type": "string" }, "retryInSeconds": { "type": "integer", "minimum": 0 } } }, "attempts": { "type": "integer", "minimum": 0 } } } }, "nodeId": { "type": "string" }, "drops": { "type": "object", "required": ["setting", "dead", "room"], "properties": { "setting": { "type": "string" }, "dead": { "type": "integer", "minimum": 0 }, "room": { "type": "integer", "minimum": 0 }, "yield": { "type": "integer", "minimum": 0 }, "undo": { "type": "integer", "minimum": 0 } } }, "otherNetworks": { "type": "integer", "minimum": 0 }, "listed": { "type": "boolean" }, "dialBudget": { "type": "integer", "minimum": 0 }, "noRoom": { "type": "object", "required": ["limit", "validators", "noDrop"], "properties": { "limit": { "type": "integer", "minimum": 0 }, "validators": { "type": "integer", "minimum": 0 }, "noDrop": { "type": "string" } } }, "undoneDrop": { "type": "object", "required": ["address", "nodeId", "retryInSeconds"], "properties": { "address": { "type": "string" }, "nodeId": { "type": "string" }, "retryInSeconds": { "type": "integer", "minimum": 0 } } }, "noOutsidePeer": { "type": "boolean" }, "omission": { "type": "object", "required": ["reason", "detail"], "properties": { "reason": { "type": "string" }, "detail": { "type": "string" } } }, "noPeers": { "type": "object", "required": ["reason", "detail"], "properties": { "reason": { "type": "string" }, "detail": { "type": "string" } } }, "unidentified": { "type": "array", "items": { "type": "string" } }, "sharedNodeIds": { "type": "array", "items": { "type": "object", "required": ["nodeId", "pods"], "properties": { "nodeId": { "type": "string" }, "pods": { "type": "array", "items": { "type": "string" } } } } }, "sharedAddresses": { "type": "array", "items": { "type": "object", "required": ["address", "peers"], "properties": { "address": { "type": "string" }, "peers": { "type": "integer", "minimum": 2 } } } }, "usurping": { "type": "array", "items": { "type": "string" } }, "special": { "type": "array", "items": { "type": "string" } }, "lastError": { "type": "string" } } } } };
+  var z = { "$schema": "http://json-schema.org/draft-07/schema#", "$id": "agentStatus.json", "$comment": "Written by `npm run generate` from AgentStatus.ts.", "title": "An agent's answer to /status. Codes are open: another version may have more.", "type": "object", "required": ["version", "pod", "identity", "leadership", "discovery", "publish", "peers", "file", "apply"], "properties": { "version": { "type": "string" }, "pod": { "type": "object", "required": ["namespace", "name", "uid", "ip"], "properties": { "namespace": { "type": "string" }, "name": { "type": "string" }, "uid": { "type": "string" }, "ip": { "type": "string" } } }, "identity": { "type": "string" }, "leadership": { "type": "object", "required": ["role"], "properties": { "role": { "type": "string" }, "epoch": { "type": "integer", "minimum": 0 }, "holder": { "type": "string" } } }, "discovery": { "type": "object", "required": ["configured", "source", "ageSeconds", "hash", "peers", "peersByNetwork", "namespaces", "omissions", "omissionCount", "nobody", "failures"], "properties": { "configured": { "type": "string" }, "source": { "type": ["string", "null"] }, "ageSeconds": { "type": ["number", "null"] }, "hash": { "type": ["string", "null"] }, "peers": { "type": "integer", "minimum": 0 }, "peersByNetwork": { "type": "object", "additionalProperties": { "type": "integer", "minimum": 0 } }, "namespaces": { "type": ["object", "null"], "required": ["counted", "names", "count"], "properties": { "counted": { "type": "string" }, "names": { "type": "array", "items": { "type": "string" } }, "count": { "type": "integer", "minimum": 0 } } }, "omissions": { "type": "array", "items": { "type": "object", "required": ["namespace", "name", "reason", "detail"], "properties": { "namespace": { "type": "string" }, "name": { "type": "string" }, "reason": { "type": "string" }, "detail": { "type": "string" } } } }, "omissionCount": { "type": "integer", "minimum": 0 }, "nobody": { "type": ["string", "null"] }, "failures": { "type": "object", "additionalProperties": { "type": "string" } } } }, "publish": { "type": "object", "properties": { "epoch": { "type": "integer", "minimum": 0 }, "revision": { "type": "string" }, "writtenAt": { "type": "string" }, "withheld": { "type": "object", "required": ["reason", "detail"], "properties": { "reason": { "type": "string" }, "detail": { "type": "string" } } }, "lastError": { "type": "string" }, "refused": { "type": "string" }, "otherWriter": { "type": "string" } } }, "peers": { "type": "object", "required": ["reason"], "properties": { "source": { "type": "string" }, "reason": { "type": "string" }, "hash": { "type": "string" }, "addressHash": { "type": "string" }, "differs": { "type": "object", "required": ["missing", "extra", "count", "seconds"], "properties": { "missing": { "type": "array", "items": { "type": "string" } }, "extra": { "type": "array", "items": { "type": "string" } }, "count": { "type": "integer", "minimum": 0 }, "seconds": { "type": "number" } } } } }, "file": { "type": "object", "properties": { "revision": { "type": "string" }, "hash": { "type": "string" }, "refusal": { "type": "object", "required": ["reason", "detail"], "properties": { "reason": { "type": "string" }, "detail": { "type": "string" } } } } }, "apply": { "type": "object", "required": ["core", "peers", "otherNetworks", "usurping", "special"], "properties": { "listed": { "type": "boolean" }, "network": { "type": "string" }, "core": { "type": "object", "required": ["verdict", "reason", "detail", "unreadPeers", "reload"], "properties": { "verdict": { "type": "string" }, "reason": { "type": "string" }, "detail": { "type": "string" }, "info": { "type": "object", "required": ["state", "network", "ledgerAgeSeconds", "ledgerNumber", "authenticatedPeers", "pendingPeers", "startedOn", "build"], "properties": { "state": { "type": "string" }, "network": { "type": "string" }, "ledgerAgeSeconds": { "type": "number" }, "ledgerNumber": { "type": "number" }, "authenticatedPeers": { "type": "number" }, "pendingPeers": { "type": "number" }, "startedOn": { "type": "string" }, "build": { "type": "string" }, "quorum": { "type": "object", "properties": { "agree": { "type": "integer", "minimum": 0 }, "missing": { "type": "integer", "minimum": 0 }, "delayed": { "type": "integer", "minimum": 0 }, "disagree": { "type": "integer", "minimum": 0 }, "failAt": { "type": "integer", "minimum": 0 }, "phase": { "type": "string" } } }, "ledgerAge": { "type": "number", "description": "Deprecated. Use `ledgerAgeSeconds`." } } }, "unreadPeers": { "type": "integer", "minimum": 0 }, "reload": { "type": "string" }, "answeredAt": { "type": "string" }, "failure": { "type": "string" }, "trust": { "type": "object", "required": ["nodeId", "quorumSet"], "properties": { "nodeId": { "type": "string" }, "quorumSet": { "type": "object", "required": ["t", "v"], "properties": { "t": { "type": "integer" }, "v": { "type": "array", "items": {} } } }, "missing": { "type": "array", "items": { "type": "string" } } } } } }, "applied": { "type": "string" }, "confirmed": { "type": "string" }, "peers": { "type": "array", "items": { "type": "object", "required": ["namespace", "name", "peerString", "planned", "state", "attempts"], "properties": { "cluster": { "type": "string" }, "namespace": { "type": "string" }, "name": { "type": "string" }, "peerString": { "type": "string" }, "planned": { "type": "boolean" }, "state": { "type": "string" }, "direction": { "type": "string" }, "address": { "type": "string" }, "nodeId": { "type": "string" }, "detail": { "type": "string" }, "refusal": { "type": "object", "required": ["reason", "cure"], "properties": { "reason": { "type": "string" }, "cure": { "type": "string" }, "noDrop": { "type": "string" }, "retryInSeconds": { "type": "integer", "minimum": 0 } } }, "attempts": { "type": "integer", "minimum": 0 } } } }, "nodeId": { "type": "string" }, "dialBudget": { "type": "integer", "minimum": 0 }, "drops": { "type": "object", "required": ["setting", "dead", "room"], "properties": { "setting": { "type": "string" }, "dead": { "type": "integer", "minimum": 0 }, "room": { "type": "integer", "minimum": 0 }, "yield": { "type": "integer", "minimum": 0 }, "undo": { "type": "integer", "minimum": 0 } } }, "otherNetworks": { "type": "integer", "minimum": 0 }, "usurping": { "type": "array", "items": { "type": "string" } }, "special": { "type": "array", "items": { "type": "string" } }, "lastError": { "type": "string" }, "noRoom": { "type": "object", "required": ["limit", "validators", "noDrop"], "properties": { "limit": { "type": "integer", "minimum": 0 }, "validators": { "type": "integer", "minimum": 0 }, "noDrop": { "type": "string" } } }, "undoneDrop": { "type": "object", "required": ["address", "nodeId", "retryInSeconds"], "properties": { "address": { "type": "string" }, "nodeId": { "type": "string" }, "retryInSeconds": { "type": "integer", "minimum": 0 } } }, "noOutsidePeer": { "type": "boolean" }, "omission": { "type": "object", "required": ["reason", "detail"], "properties": { "reason": { "type": "string" }, "detail": { "type": "string" } } }, "noPeers": { "type": "object", "required": ["reason", "detail"], "properties": { "reason": { "type": "string" }, "detail": { "type": "string" } } }, "unidentified": { "type": "array", "items": { "type": "string" } }, "sharedNodeIds": { "type": "array", "items": { "type": "object", "required": ["nodeId", "pods"], "properties": { "nodeId": { "type": "string" }, "pods": { "type": "array", "items": { "type": "string" } } } } }, "sharedAddresses": { "type": "array", "items": { "type": "object", "required": ["address", "peers"], "properties": { "address": { "type": "string" }, "peers": { "type": "integer", "minimum": 2 } } } }, "documents": { "type": "object", "description": "Deprecated. Use `peers`, `discovery` and `file`." }, "revision": { "type": "object", "description": "Deprecated. Use `peers.hash`, `apply.applied` and `apply.confirmed`." }, "unlisted": { "type": "array", "description": "Deprecated. Use `peers.differs.missing`." } } }, "documents": { "type": "object", "description": "Deprecated. Use `peers`, `discovery` and `file`." } } };
   function i(f, { instancePath: t = "", parentData: Y, parentDataProperty: ge, rootData: ve = f } = {}) {
     ;
     let me = null;
     let e = 0;
     if (e === 0) {
       if (f && typeof f == "object" && !Array.isArray(f)) {
-        let F;
-        if (f.version === void 0 && (F = "version") || f.pod === void 0 && (F = "pod") || f.identity === void 0 && (F = "identity") || f.leadership === void 0 && (F = "leadership") || f.discovery === void 0 && (F = "discovery") || f.publish === void 0 && (F = "publish") || f.peers === void 0 && (F = "peers") || f.file === void 0 && (F = "file") || f.apply === void 0 && (F = "apply")) {
-          i.errors = [{ instancePath: t, schemaPath: "#/required", keyword: "required", params: { missingProperty: F }, message: "must have required property '" + F + "'" }];
+        let S;
+        if (f.version === void 0 && (S = "version") || f.pod === void 0 && (S = "pod") || f.identity === void 0 && (S = "identity") || f.leadership === void 0 && (S = "leadership") || f.discovery === void 0 && (S = "discovery") || f.publish === void 0 && (S = "publish") || f.peers === void 0 && (S = "peers") || f.file === void 0 && (S = "file") || f.apply === void 0 && (S = "apply")) {
+          i.errors = [{ instancePath: t, schemaPath: "#/required", keyword: "required", params: { missingProperty: S }, message: "must have required property '" + S + "'" }];
           return false;
         } else {
           if (f.version !== void 0) {
@@ -201,7 +201,7 @@ var ce = fe((be, X) => {
                               let r = p.source;
                               const y = e;
                               if (typeof r !== "string" && r !== null) {
-                                i.errors = [{ instancePath: t + "/discovery/source", schemaPath: "#/properties/discovery/properties/source/type", keyword: "type", params: { type: G.properties.discovery.properties.source.type }, message: "must be string,null" }];
+                                i.errors = [{ instancePath: t + "/discovery/source", schemaPath: "#/properties/discovery/properties/source/type", keyword: "type", params: { type: z.properties.discovery.properties.source.type }, message: "must be string,null" }];
                                 return false;
                               }
                               var v = y === e;
@@ -213,7 +213,7 @@ var ce = fe((be, X) => {
                                 let r = p.ageSeconds;
                                 const y = e;
                                 if (!(typeof r == "number" && isFinite(r)) && r !== null) {
-                                  i.errors = [{ instancePath: t + "/discovery/ageSeconds", schemaPath: "#/properties/discovery/properties/ageSeconds/type", keyword: "type", params: { type: G.properties.discovery.properties.ageSeconds.type }, message: "must be number,null" }];
+                                  i.errors = [{ instancePath: t + "/discovery/ageSeconds", schemaPath: "#/properties/discovery/properties/ageSeconds/type", keyword: "type", params: { type: z.properties.discovery.properties.ageSeconds.type }, message: "must be number,null" }];
                                   return false;
                                 }
                                 var v = y === e;
@@ -225,7 +225,7 @@ var ce = fe((be, X) => {
                                   let r = p.hash;
                                   const y = e;
                                   if (typeof r !== "string" && r !== null) {
-                                    i.errors = [{ instancePath: t + "/discovery/hash", schemaPath: "#/properties/discovery/properties/hash/type", keyword: "type", params: { type: G.properties.discovery.properties.hash.type }, message: "must be string,null" }];
+                                    i.errors = [{ instancePath: t + "/discovery/hash", schemaPath: "#/properties/discovery/properties/hash/type", keyword: "type", params: { type: z.properties.discovery.properties.hash.type }, message: "must be string,null" }];
                                     return false;
                                   }
                                   var v = y === e;
@@ -292,7 +292,7 @@ var ce = fe((be, X) => {
                                         let r = p.namespaces;
                                         const y = e;
                                         if (!(r && typeof r == "object" && !Array.isArray(r)) && r !== null) {
-                                          i.errors = [{ instancePath: t + "/discovery/namespaces", schemaPath: "#/properties/discovery/properties/namespaces/type", keyword: "type", params: { type: G.properties.discovery.properties.namespaces.type }, message: "must be object,null" }];
+                                          i.errors = [{ instancePath: t + "/discovery/namespaces", schemaPath: "#/properties/discovery/properties/namespaces/type", keyword: "type", params: { type: z.properties.discovery.properties.namespaces.type }, message: "must be object,null" }];
                                           return false;
                                         }
                                         if (e === y) {
@@ -478,7 +478,7 @@ var ce = fe((be, X) => {
                                               let r = p.nobody;
                                               const y = e;
                                               if (typeof r !== "string" && r !== null) {
-                                                i.errors = [{ instancePath: t + "/discovery/nobody", schemaPath: "#/properties/discovery/properties/nobody/type", keyword: "type", params: { type: G.properties.discovery.properties.nobody.type }, message: "must be string,null" }];
+                                                i.errors = [{ instancePath: t + "/discovery/nobody", schemaPath: "#/properties/discovery/properties/nobody/type", keyword: "type", params: { type: z.properties.discovery.properties.nobody.type }, message: "must be string,null" }];
                                                 return false;
                                               }
                                               var v = y === e;
@@ -595,20 +595,20 @@ var ce = fe((be, X) => {
                                             i.errors = [{ instancePath: t + "/publish/withheld/reason", schemaPath: "#/properties/publish/properties/withheld/properties/reason/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
                                             return false;
                                           }
-                                          var J = m === e;
+                                          var G = m === e;
                                         } else {
-                                          var J = true;
+                                          var G = true;
                                         }
-                                        if (J) {
+                                        if (G) {
                                           if (d.detail !== void 0) {
                                             const m = e;
                                             if (typeof d.detail !== "string") {
                                               i.errors = [{ instancePath: t + "/publish/withheld/detail", schemaPath: "#/properties/publish/properties/withheld/properties/detail/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
                                               return false;
                                             }
-                                            var J = m === e;
+                                            var G = m === e;
                                           } else {
-                                            var J = true;
+                                            var G = true;
                                           }
                                         }
                                       }
@@ -860,22 +860,22 @@ var ce = fe((be, X) => {
                                   i.errors = [{ instancePath: t + "/file/revision", schemaPath: "#/properties/file/properties/revision/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
                                   return false;
                                 }
-                                var H = d === e;
+                                var W = d === e;
                               } else {
-                                var H = true;
+                                var W = true;
                               }
-                              if (H) {
+                              if (W) {
                                 if (p.hash !== void 0) {
                                   const d = e;
                                   if (typeof p.hash !== "string") {
                                     i.errors = [{ instancePath: t + "/file/hash", schemaPath: "#/properties/file/properties/hash/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
                                     return false;
                                   }
-                                  var H = d === e;
+                                  var W = d === e;
                                 } else {
-                                  var H = true;
+                                  var W = true;
                                 }
-                                if (H) {
+                                if (W) {
                                   if (p.refusal !== void 0) {
                                     let d = p.refusal;
                                     const r = e;
@@ -892,20 +892,20 @@ var ce = fe((be, X) => {
                                               i.errors = [{ instancePath: t + "/file/refusal/reason", schemaPath: "#/properties/file/properties/refusal/properties/reason/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
                                               return false;
                                             }
-                                            var K = m === e;
+                                            var J = m === e;
                                           } else {
-                                            var K = true;
+                                            var J = true;
                                           }
-                                          if (K) {
+                                          if (J) {
                                             if (d.detail !== void 0) {
                                               const m = e;
                                               if (typeof d.detail !== "string") {
                                                 i.errors = [{ instancePath: t + "/file/refusal/detail", schemaPath: "#/properties/file/properties/refusal/properties/detail/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
                                                 return false;
                                               }
-                                              var K = m === e;
+                                              var J = m === e;
                                             } else {
-                                              var K = true;
+                                              var J = true;
                                             }
                                           }
                                         }
@@ -914,9 +914,9 @@ var ce = fe((be, X) => {
                                         return false;
                                       }
                                     }
-                                    var H = r === e;
+                                    var W = r === e;
                                   } else {
-                                    var H = true;
+                                    var W = true;
                                   }
                                 }
                               }
@@ -930,28 +930,27 @@ var ce = fe((be, X) => {
                           var h = true;
                         }
                         if (h) {
-                          if (f.documents !== void 0) {
-                            let p = f.documents;
+                          if (f.apply !== void 0) {
+                            let p = f.apply;
                             const _ = e;
-                            if (!(p && typeof p == "object" && !Array.isArray(p))) {
-                              i.errors = [{ instancePath: t + "/documents", schemaPath: "#/properties/documents/type", keyword: "type", params: { type: "object" }, message: "must be object" }];
-                              return false;
-                            }
-                            var h = _ === e;
-                          } else {
-                            var h = true;
-                          }
-                          if (h) {
-                            if (f.apply !== void 0) {
-                              let p = f.apply;
-                              const _ = e;
-                              if (e === _) {
-                                if (p && typeof p == "object" && !Array.isArray(p)) {
-                                  let d;
-                                  if (p.core === void 0 && (d = "core") || p.peers === void 0 && (d = "peers") || p.otherNetworks === void 0 && (d = "otherNetworks") || p.usurping === void 0 && (d = "usurping") || p.special === void 0 && (d = "special")) {
-                                    i.errors = [{ instancePath: t + "/apply", schemaPath: "#/properties/apply/required", keyword: "required", params: { missingProperty: d }, message: "must have required property '" + d + "'" }];
-                                    return false;
+                            if (e === _) {
+                              if (p && typeof p == "object" && !Array.isArray(p)) {
+                                let d;
+                                if (p.core === void 0 && (d = "core") || p.peers === void 0 && (d = "peers") || p.otherNetworks === void 0 && (d = "otherNetworks") || p.usurping === void 0 && (d = "usurping") || p.special === void 0 && (d = "special")) {
+                                  i.errors = [{ instancePath: t + "/apply", schemaPath: "#/properties/apply/required", keyword: "required", params: { missingProperty: d }, message: "must have required property '" + d + "'" }];
+                                  return false;
+                                } else {
+                                  if (p.listed !== void 0) {
+                                    const r = e;
+                                    if (typeof p.listed !== "boolean") {
+                                      i.errors = [{ instancePath: t + "/apply/listed", schemaPath: "#/properties/apply/properties/listed/type", keyword: "type", params: { type: "boolean" }, message: "must be boolean" }];
+                                      return false;
+                                    }
+                                    var u = r === e;
                                   } else {
+                                    var u = true;
+                                  }
+                                  if (u) {
                                     if (p.network !== void 0) {
                                       const r = e;
                                       if (typeof p.network !== "string") {
@@ -963,77 +962,336 @@ var ce = fe((be, X) => {
                                       var u = true;
                                     }
                                     if (u) {
-                                      if (p.documents !== void 0) {
-                                        let r = p.documents;
+                                      if (p.core !== void 0) {
+                                        let r = p.core;
                                         const y = e;
-                                        if (!(r && typeof r == "object" && !Array.isArray(r))) {
-                                          i.errors = [{ instancePath: t + "/apply/documents", schemaPath: "#/properties/apply/properties/documents/type", keyword: "type", params: { type: "object" }, message: "must be object" }];
-                                          return false;
-                                        }
-                                        var u = y === e;
-                                      } else {
-                                        var u = true;
-                                      }
-                                      if (u) {
-                                        if (p.revision !== void 0) {
-                                          let r = p.revision;
-                                          const y = e;
-                                          if (!(r && typeof r == "object" && !Array.isArray(r))) {
-                                            i.errors = [{ instancePath: t + "/apply/revision", schemaPath: "#/properties/apply/properties/revision/type", keyword: "type", params: { type: "object" }, message: "must be object" }];
-                                            return false;
-                                          }
-                                          var u = y === e;
-                                        } else {
-                                          var u = true;
-                                        }
-                                        if (u) {
-                                          if (p.unlisted !== void 0) {
-                                            const r = e;
-                                            if (!Array.isArray(p.unlisted)) {
-                                              i.errors = [{ instancePath: t + "/apply/unlisted", schemaPath: "#/properties/apply/properties/unlisted/type", keyword: "type", params: { type: "array" }, message: "must be array" }];
+                                        if (e === y) {
+                                          if (r && typeof r == "object" && !Array.isArray(r)) {
+                                            let m;
+                                            if (r.verdict === void 0 && (m = "verdict") || r.reason === void 0 && (m = "reason") || r.detail === void 0 && (m = "detail") || r.unreadPeers === void 0 && (m = "unreadPeers") || r.reload === void 0 && (m = "reload")) {
+                                              i.errors = [{ instancePath: t + "/apply/core", schemaPath: "#/properties/apply/properties/core/required", keyword: "required", params: { missingProperty: m }, message: "must have required property '" + m + "'" }];
                                               return false;
-                                            }
-                                            var u = r === e;
-                                          } else {
-                                            var u = true;
-                                          }
-                                          if (u) {
-                                            if (p.core !== void 0) {
-                                              let r = p.core;
-                                              const y = e;
-                                              if (e === y) {
-                                                if (r && typeof r == "object" && !Array.isArray(r)) {
-                                                  let m;
-                                                  if (r.verdict === void 0 && (m = "verdict") || r.reason === void 0 && (m = "reason") || r.detail === void 0 && (m = "detail") || r.unreadPeers === void 0 && (m = "unreadPeers") || r.reload === void 0 && (m = "reload")) {
-                                                    i.errors = [{ instancePath: t + "/apply/core", schemaPath: "#/properties/apply/properties/core/required", keyword: "required", params: { missingProperty: m }, message: "must have required property '" + m + "'" }];
+                                            } else {
+                                              if (r.verdict !== void 0) {
+                                                const s = e;
+                                                if (typeof r.verdict !== "string") {
+                                                  i.errors = [{ instancePath: t + "/apply/core/verdict", schemaPath: "#/properties/apply/properties/core/properties/verdict/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
+                                                  return false;
+                                                }
+                                                var P = s === e;
+                                              } else {
+                                                var P = true;
+                                              }
+                                              if (P) {
+                                                if (r.reason !== void 0) {
+                                                  const s = e;
+                                                  if (typeof r.reason !== "string") {
+                                                    i.errors = [{ instancePath: t + "/apply/core/reason", schemaPath: "#/properties/apply/properties/core/properties/reason/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
                                                     return false;
+                                                  }
+                                                  var P = s === e;
+                                                } else {
+                                                  var P = true;
+                                                }
+                                                if (P) {
+                                                  if (r.detail !== void 0) {
+                                                    const s = e;
+                                                    if (typeof r.detail !== "string") {
+                                                      i.errors = [{ instancePath: t + "/apply/core/detail", schemaPath: "#/properties/apply/properties/core/properties/detail/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
+                                                      return false;
+                                                    }
+                                                    var P = s === e;
                                                   } else {
-                                                    if (r.verdict !== void 0) {
-                                                      const s = e;
-                                                      if (typeof r.verdict !== "string") {
-                                                        i.errors = [{ instancePath: t + "/apply/core/verdict", schemaPath: "#/properties/apply/properties/core/properties/verdict/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
-                                                        return false;
+                                                    var P = true;
+                                                  }
+                                                  if (P) {
+                                                    if (r.info !== void 0) {
+                                                      let s = r.info;
+                                                      const a = e;
+                                                      if (e === a) {
+                                                        if (s && typeof s == "object" && !Array.isArray(s)) {
+                                                          let w;
+                                                          if (s.state === void 0 && (w = "state") || s.network === void 0 && (w = "network") || s.ledgerAgeSeconds === void 0 && (w = "ledgerAgeSeconds") || s.ledgerNumber === void 0 && (w = "ledgerNumber") || s.authenticatedPeers === void 0 && (w = "authenticatedPeers") || s.pendingPeers === void 0 && (w = "pendingPeers") || s.startedOn === void 0 && (w = "startedOn") || s.build === void 0 && (w = "build")) {
+                                                            i.errors = [{ instancePath: t + "/apply/core/info", schemaPath: "#/properties/apply/properties/core/properties/info/required", keyword: "required", params: { missingProperty: w }, message: "must have required property '" + w + "'" }];
+                                                            return false;
+                                                          } else {
+                                                            if (s.state !== void 0) {
+                                                              const o = e;
+                                                              if (typeof s.state !== "string") {
+                                                                i.errors = [{ instancePath: t + "/apply/core/info/state", schemaPath: "#/properties/apply/properties/core/properties/info/properties/state/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
+                                                                return false;
+                                                              }
+                                                              var b = o === e;
+                                                            } else {
+                                                              var b = true;
+                                                            }
+                                                            if (b) {
+                                                              if (s.network !== void 0) {
+                                                                const o = e;
+                                                                if (typeof s.network !== "string") {
+                                                                  i.errors = [{ instancePath: t + "/apply/core/info/network", schemaPath: "#/properties/apply/properties/core/properties/info/properties/network/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
+                                                                  return false;
+                                                                }
+                                                                var b = o === e;
+                                                              } else {
+                                                                var b = true;
+                                                              }
+                                                              if (b) {
+                                                                if (s.ledgerAgeSeconds !== void 0) {
+                                                                  let o = s.ledgerAgeSeconds;
+                                                                  const n = e;
+                                                                  if (!(typeof o == "number" && isFinite(o))) {
+                                                                    i.errors = [{ instancePath: t + "/apply/core/info/ledgerAgeSeconds", schemaPath: "#/properties/apply/properties/core/properties/info/properties/ledgerAgeSeconds/type", keyword: "type", params: { type: "number" }, message: "must be number" }];
+                                                                    return false;
+                                                                  }
+                                                                  var b = n === e;
+                                                                } else {
+                                                                  var b = true;
+                                                                }
+                                                                if (b) {
+                                                                  if (s.ledgerNumber !== void 0) {
+                                                                    let o = s.ledgerNumber;
+                                                                    const n = e;
+                                                                    if (!(typeof o == "number" && isFinite(o))) {
+                                                                      i.errors = [{ instancePath: t + "/apply/core/info/ledgerNumber", schemaPath: "#/properties/apply/properties/core/properties/info/properties/ledgerNumber/type", keyword: "type", params: { type: "number" }, message: "must be number" }];
+                                                                      return false;
+                                                                    }
+                                                                    var b = n === e;
+                                                                  } else {
+                                                                    var b = true;
+                                                                  }
+                                                                  if (b) {
+                                                                    if (s.authenticatedPeers !== void 0) {
+                                                                      let o = s.authenticatedPeers;
+                                                                      const n = e;
+                                                                      if (!(typeof o == "number" && isFinite(o))) {
+                                                                        i.errors = [{ instancePath: t + "/apply/core/info/authenticatedPeers", schemaPath: "#/properties/apply/properties/core/properties/info/properties/authenticatedPeers/type", keyword: "type", params: { type: "number" }, message: "must be number" }];
+                                                                        return false;
+                                                                      }
+                                                                      var b = n === e;
+                                                                    } else {
+                                                                      var b = true;
+                                                                    }
+                                                                    if (b) {
+                                                                      if (s.pendingPeers !== void 0) {
+                                                                        let o = s.pendingPeers;
+                                                                        const n = e;
+                                                                        if (!(typeof o == "number" && isFinite(o))) {
+                                                                          i.errors = [{ instancePath: t + "/apply/core/info/pendingPeers", schemaPath: "#/properties/apply/properties/core/properties/info/properties/pendingPeers/type", keyword: "type", params: { type: "number" }, message: "must be number" }];
+                                                                          return false;
+                                                                        }
+                                                                        var b = n === e;
+                                                                      } else {
+                                                                        var b = true;
+                                                                      }
+                                                                      if (b) {
+                                                                        if (s.startedOn !== void 0) {
+                                                                          const o = e;
+                                                                          if (typeof s.startedOn !== "string") {
+                                                                            i.errors = [{ instancePath: t + "/apply/core/info/startedOn", schemaPath: "#/properties/apply/properties/core/properties/info/properties/startedOn/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
+                                                                            return false;
+                                                                          }
+                                                                          var b = o === e;
+                                                                        } else {
+                                                                          var b = true;
+                                                                        }
+                                                                        if (b) {
+                                                                          if (s.build !== void 0) {
+                                                                            const o = e;
+                                                                            if (typeof s.build !== "string") {
+                                                                              i.errors = [{ instancePath: t + "/apply/core/info/build", schemaPath: "#/properties/apply/properties/core/properties/info/properties/build/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
+                                                                              return false;
+                                                                            }
+                                                                            var b = o === e;
+                                                                          } else {
+                                                                            var b = true;
+                                                                          }
+                                                                          if (b) {
+                                                                            if (s.quorum !== void 0) {
+                                                                              let o = s.quorum;
+                                                                              const n = e;
+                                                                              if (e === n) {
+                                                                                if (o && typeof o == "object" && !Array.isArray(o)) {
+                                                                                  if (o.agree !== void 0) {
+                                                                                    let l = o.agree;
+                                                                                    const g = e;
+                                                                                    if (!(typeof l == "number" && (!(l % 1) && !isNaN(l)) && isFinite(l))) {
+                                                                                      i.errors = [{ instancePath: t + "/apply/core/info/quorum/agree", schemaPath: "#/properties/apply/properties/core/properties/info/properties/quorum/properties/agree/type", keyword: "type", params: { type: "integer" }, message: "must be integer" }];
+                                                                                      return false;
+                                                                                    }
+                                                                                    if (e === g) {
+                                                                                      if (typeof l == "number" && isFinite(l)) {
+                                                                                        if (l < 0 || isNaN(l)) {
+                                                                                          i.errors = [{ instancePath: t + "/apply/core/info/quorum/agree", schemaPath: "#/properties/apply/properties/core/properties/info/properties/quorum/properties/agree/minimum", keyword: "minimum", params: { comparison: ">=", limit: 0 }, message: "must be >= 0" }];
+                                                                                          return false;
+                                                                                        }
+                                                                                      }
+                                                                                    }
+                                                                                    var A = g === e;
+                                                                                  } else {
+                                                                                    var A = true;
+                                                                                  }
+                                                                                  if (A) {
+                                                                                    if (o.missing !== void 0) {
+                                                                                      let l = o.missing;
+                                                                                      const g = e;
+                                                                                      if (!(typeof l == "number" && (!(l % 1) && !isNaN(l)) && isFinite(l))) {
+                                                                                        i.errors = [{ instancePath: t + "/apply/core/info/quorum/missing", schemaPath: "#/properties/apply/properties/core/properties/info/properties/quorum/properties/missing/type", keyword: "type", params: { type: "integer" }, message: "must be integer" }];
+                                                                                        return false;
+                                                                                      }
+                                                                                      if (e === g) {
+                                                                                        if (typeof l == "number" && isFinite(l)) {
+                                                                                          if (l < 0 || isNaN(l)) {
+                                                                                            i.errors = [{ instancePath: t + "/apply/core/info/quorum/missing", schemaPath: "#/properties/apply/properties/core/properties/info/properties/quorum/properties/missing/minimum", keyword: "minimum", params: { comparison: ">=", limit: 0 }, message: "must be >= 0" }];
+                                                                                            return false;
+                                                                                          }
+                                                                                        }
+                                                                                      }
+                                                                                      var A = g === e;
+                                                                                    } else {
+                                                                                      var A = true;
+                                                                                    }
+                                                                                    if (A) {
+                                                                                      if (o.delayed !== void 0) {
+                                                                                        let l = o.delayed;
+                                                                                        const g = e;
+                                                                                        if (!(typeof l == "number" && (!(l % 1) && !isNaN(l)) && isFinite(l))) {
+                                                                                          i.errors = [{ instancePath: t + "/apply/core/info/quorum/delayed", schemaPath: "#/properties/apply/properties/core/properties/info/properties/quorum/properties/delayed/type", keyword: "type", params: { type: "integer" }, message: "must be integer" }];
+                                                                                          return false;
+                                                                                        }
+                                                                                        if (e === g) {
+                                                                                          if (typeof l == "number" && isFinite(l)) {
+                                                                                            if (l < 0 || isNaN(l)) {
+                                                                                              i.errors = [{ instancePath: t + "/apply/core/info/quorum/delayed", schemaPath: "#/properties/apply/properties/core/properties/info/properties/quorum/properties/delayed/minimum", keyword: "minimum", params: { comparison: ">=", limit: 0 }, message: "must be >= 0" }];
+                                                                                              return false;
+                                                                                            }
+                                                                                          }
+                                                                                        }
+                                                                                        var A = g === e;
+                                                                                      } else {
+                                                                                        var A = true;
+                                                                                      }
+                                                                                      if (A) {
+                                                                                        if (o.disagree !== void 0) {
+                                                                                          let l = o.disagree;
+                                                                                          const g = e;
+                                                                                          if (!(typeof l == "number" && (!(l % 1) && !isNaN(l)) && isFinite(l))) {
+                                                                                            i.errors = [{ instancePath: t + "/apply/core/info/quorum/disagree", schemaPath: "#/properties/apply/properties/core/properties/info/properties/quorum/properties/disagree/type", keyword: "type", params: { type: "integer" }, message: "must be integer" }];
+                                                                                            return false;
+                                                                                          }
+                                                                                          if (e === g) {
+                                                                                            if (typeof l == "number" && isFinite(l)) {
+                                                                                              if (l < 0 || isNaN(l)) {
+                                                                                                i.errors = [{ instancePath: t + "/apply/core/info/quorum/disagree", schemaPath: "#/properties/apply/properties/core/properties/info/properties/quorum/properties/disagree/minimum", keyword: "minimum", params: { comparison: ">=", limit: 0 }, message: "must be >= 0" }];
+                                                                                                return false;
+                                                                                              }
+                                                                                            }
+                                                                                          }
+                                                                                          var A = g === e;
+                                                                                        } else {
+                                                                                          var A = true;
+                                                                                        }
+                                                                                        if (A) {
+                                                                                          if (o.failAt !== void 0) {
+                                                                                            let l = o.failAt;
+                                                                                            const g = e;
+                                                                                            if (!(typeof l == "number" && (!(l % 1) && !isNaN(l)) && isFinite(l))) {
+                                                                                              i.errors = [{ instancePath: t + "/apply/core/info/quorum/failAt", schemaPath: "#/properties/apply/properties/core/properties/info/properties/quorum/properties/failAt/type", keyword: "type", params: { type: "integer" }, message: "must be integer" }];
+                                                                                              return false;
+                                                                                            }
+                                                                                            if (e === g) {
+                                                                                              if (typeof l == "number" && isFinite(l)) {
+                                                                                                if (l < 0 || isNaN(l)) {
+                                                                                                  i.errors = [{ instancePath: t + "/apply/core/info/quorum/failAt", schemaPath: "#/properties/apply/properties/core/properties/info/properties/quorum/properties/failAt/minimum", keyword: "minimum", params: { comparison: ">=", limit: 0 }, message: "must be >= 0" }];
+                                                                                                  return false;
+                                                                                                }
+                                                                                              }
+                                                                                            }
+                                                                                            var A = g === e;
+                                                                                          } else {
+                                                                                            var A = true;
+                                                                                          }
+                                                                                          if (A) {
+                                                                                            if (o.phase !== void 0) {
+                                                                                              const l = e;
+                                                                                              if (typeof o.phase !== "string") {
+                                                                                                i.errors = [{ instancePath: t + "/apply/core/info/quorum/phase", schemaPath: "#/properties/apply/properties/core/properties/info/properties/quorum/properties/phase/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
+                                                                                                return false;
+                                                                                              }
+                                                                                              var A = l === e;
+                                                                                            } else {
+                                                                                              var A = true;
+                                                                                            }
+                                                                                          }
+                                                                                        }
+                                                                                      }
+                                                                                    }
+                                                                                  }
+                                                                                } else {
+                                                                                  i.errors = [{ instancePath: t + "/apply/core/info/quorum", schemaPath: "#/properties/apply/properties/core/properties/info/properties/quorum/type", keyword: "type", params: { type: "object" }, message: "must be object" }];
+                                                                                  return false;
+                                                                                }
+                                                                              }
+                                                                              var b = n === e;
+                                                                            } else {
+                                                                              var b = true;
+                                                                            }
+                                                                            if (b) {
+                                                                              if (s.ledgerAge !== void 0) {
+                                                                                let o = s.ledgerAge;
+                                                                                const n = e;
+                                                                                if (!(typeof o == "number" && isFinite(o))) {
+                                                                                  i.errors = [{ instancePath: t + "/apply/core/info/ledgerAge", schemaPath: "#/properties/apply/properties/core/properties/info/properties/ledgerAge/type", keyword: "type", params: { type: "number" }, message: "must be number" }];
+                                                                                  return false;
+                                                                                }
+                                                                                var b = n === e;
+                                                                              } else {
+                                                                                var b = true;
+                                                                              }
+                                                                            }
+                                                                          }
+                                                                        }
+                                                                      }
+                                                                    }
+                                                                  }
+                                                                }
+                                                              }
+                                                            }
+                                                          }
+                                                        } else {
+                                                          i.errors = [{ instancePath: t + "/apply/core/info", schemaPath: "#/properties/apply/properties/core/properties/info/type", keyword: "type", params: { type: "object" }, message: "must be object" }];
+                                                          return false;
+                                                        }
                                                       }
-                                                      var P = s === e;
+                                                      var P = a === e;
                                                     } else {
                                                       var P = true;
                                                     }
                                                     if (P) {
-                                                      if (r.reason !== void 0) {
-                                                        const s = e;
-                                                        if (typeof r.reason !== "string") {
-                                                          i.errors = [{ instancePath: t + "/apply/core/reason", schemaPath: "#/properties/apply/properties/core/properties/reason/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
+                                                      if (r.unreadPeers !== void 0) {
+                                                        let s = r.unreadPeers;
+                                                        const a = e;
+                                                        if (!(typeof s == "number" && (!(s % 1) && !isNaN(s)) && isFinite(s))) {
+                                                          i.errors = [{ instancePath: t + "/apply/core/unreadPeers", schemaPath: "#/properties/apply/properties/core/properties/unreadPeers/type", keyword: "type", params: { type: "integer" }, message: "must be integer" }];
                                                           return false;
                                                         }
-                                                        var P = s === e;
+                                                        if (e === a) {
+                                                          if (typeof s == "number" && isFinite(s)) {
+                                                            if (s < 0 || isNaN(s)) {
+                                                              i.errors = [{ instancePath: t + "/apply/core/unreadPeers", schemaPath: "#/properties/apply/properties/core/properties/unreadPeers/minimum", keyword: "minimum", params: { comparison: ">=", limit: 0 }, message: "must be >= 0" }];
+                                                              return false;
+                                                            }
+                                                          }
+                                                        }
+                                                        var P = a === e;
                                                       } else {
                                                         var P = true;
                                                       }
                                                       if (P) {
-                                                        if (r.detail !== void 0) {
+                                                        if (r.reload !== void 0) {
                                                           const s = e;
-                                                          if (typeof r.detail !== "string") {
-                                                            i.errors = [{ instancePath: t + "/apply/core/detail", schemaPath: "#/properties/apply/properties/core/properties/detail/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
+                                                          if (typeof r.reload !== "string") {
+                                                            i.errors = [{ instancePath: t + "/apply/core/reload", schemaPath: "#/properties/apply/properties/core/properties/reload/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
                                                             return false;
                                                           }
                                                           var P = s === e;
@@ -1079,11 +1337,11 @@ var ce = fe((be, X) => {
                                                                           i.errors = [{ instancePath: t + "/apply/core/trust/nodeId", schemaPath: "#/properties/apply/properties/core/properties/trust/properties/nodeId/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
                                                                           return false;
                                                                         }
-                                                                        var W = o === e;
+                                                                        var H = o === e;
                                                                       } else {
-                                                                        var W = true;
+                                                                        var H = true;
                                                                       }
-                                                                      if (W) {
+                                                                      if (H) {
                                                                         if (s.quorumSet !== void 0) {
                                                                           let o = s.quorumSet;
                                                                           const n = e;
@@ -1101,20 +1359,22 @@ var ce = fe((be, X) => {
                                                                                     i.errors = [{ instancePath: t + "/apply/core/trust/quorumSet/t", schemaPath: "#/properties/apply/properties/core/properties/trust/properties/quorumSet/properties/t/type", keyword: "type", params: { type: "integer" }, message: "must be integer" }];
                                                                                     return false;
                                                                                   }
-                                                                                  var L = k === e;
+                                                                                  var K = k === e;
                                                                                 } else {
-                                                                                  var L = true;
+                                                                                  var K = true;
                                                                                 }
-                                                                                if (L) {
+                                                                                if (K) {
                                                                                   if (o.v !== void 0) {
                                                                                     const g = e;
-                                                                                    if (!Array.isArray(o.v)) {
-                                                                                      i.errors = [{ instancePath: t + "/apply/core/trust/quorumSet/v", schemaPath: "#/properties/apply/properties/core/properties/trust/properties/quorumSet/properties/v/type", keyword: "type", params: { type: "array" }, message: "must be array" }];
-                                                                                      return false;
+                                                                                    if (e === g) {
+                                                                                      if (!Array.isArray(o.v)) {
+                                                                                        i.errors = [{ instancePath: t + "/apply/core/trust/quorumSet/v", schemaPath: "#/properties/apply/properties/core/properties/trust/properties/quorumSet/properties/v/type", keyword: "type", params: { type: "array" }, message: "must be array" }];
+                                                                                        return false;
+                                                                                      }
                                                                                     }
-                                                                                    var L = g === e;
+                                                                                    var K = g === e;
                                                                                   } else {
-                                                                                    var L = true;
+                                                                                    var K = true;
                                                                                   }
                                                                                 }
                                                                               }
@@ -1123,11 +1383,11 @@ var ce = fe((be, X) => {
                                                                               return false;
                                                                             }
                                                                           }
-                                                                          var W = n === e;
+                                                                          var H = n === e;
                                                                         } else {
-                                                                          var W = true;
+                                                                          var H = true;
                                                                         }
-                                                                        if (W) {
+                                                                        if (H) {
                                                                           if (s.missing !== void 0) {
                                                                             let o = s.missing;
                                                                             const n = e;
@@ -1151,9 +1411,9 @@ var ce = fe((be, X) => {
                                                                                 return false;
                                                                               }
                                                                             }
-                                                                            var W = n === e;
+                                                                            var H = n === e;
                                                                           } else {
-                                                                            var W = true;
+                                                                            var H = true;
                                                                           }
                                                                         }
                                                                       }
@@ -1167,299 +1427,274 @@ var ce = fe((be, X) => {
                                                               } else {
                                                                 var P = true;
                                                               }
-                                                              if (P) {
-                                                                if (r.info !== void 0) {
-                                                                  let s = r.info;
-                                                                  const a = e;
-                                                                  if (e === a) {
-                                                                    if (s && typeof s == "object" && !Array.isArray(s)) {
-                                                                      let w;
-                                                                      if (s.state === void 0 && (w = "state") || s.network === void 0 && (w = "network") || s.ledgerAgeSeconds === void 0 && (w = "ledgerAgeSeconds") || s.ledgerNumber === void 0 && (w = "ledgerNumber") || s.authenticatedPeers === void 0 && (w = "authenticatedPeers") || s.pendingPeers === void 0 && (w = "pendingPeers") || s.startedOn === void 0 && (w = "startedOn") || s.build === void 0 && (w = "build")) {
-                                                                        i.errors = [{ instancePath: t + "/apply/core/info", schemaPath: "#/properties/apply/properties/core/properties/info/required", keyword: "required", params: { missingProperty: w }, message: "must have required property '" + w + "'" }];
-                                                                        return false;
-                                                                      } else {
-                                                                        if (s.state !== void 0) {
-                                                                          const o = e;
-                                                                          if (typeof s.state !== "string") {
-                                                                            i.errors = [{ instancePath: t + "/apply/core/info/state", schemaPath: "#/properties/apply/properties/core/properties/info/properties/state/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
-                                                                            return false;
-                                                                          }
-                                                                          var b = o === e;
-                                                                        } else {
-                                                                          var b = true;
-                                                                        }
-                                                                        if (b) {
-                                                                          if (s.network !== void 0) {
-                                                                            const o = e;
-                                                                            if (typeof s.network !== "string") {
-                                                                              i.errors = [{ instancePath: t + "/apply/core/info/network", schemaPath: "#/properties/apply/properties/core/properties/info/properties/network/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
-                                                                              return false;
-                                                                            }
-                                                                            var b = o === e;
-                                                                          } else {
-                                                                            var b = true;
-                                                                          }
-                                                                          if (b) {
-                                                                            if (s.ledgerAge !== void 0) {
-                                                                              let o = s.ledgerAge;
-                                                                              const n = e;
-                                                                              if (!(typeof o == "number" && isFinite(o))) {
-                                                                                i.errors = [{ instancePath: t + "/apply/core/info/ledgerAge", schemaPath: "#/properties/apply/properties/core/properties/info/properties/ledgerAge/type", keyword: "type", params: { type: "number" }, message: "must be number" }];
-                                                                                return false;
-                                                                              }
-                                                                              var b = n === e;
-                                                                            } else {
-                                                                              var b = true;
-                                                                            }
-                                                                            if (b) {
-                                                                              if (s.ledgerAgeSeconds !== void 0) {
-                                                                                let o = s.ledgerAgeSeconds;
-                                                                                const n = e;
-                                                                                if (!(typeof o == "number" && isFinite(o))) {
-                                                                                  i.errors = [{ instancePath: t + "/apply/core/info/ledgerAgeSeconds", schemaPath: "#/properties/apply/properties/core/properties/info/properties/ledgerAgeSeconds/type", keyword: "type", params: { type: "number" }, message: "must be number" }];
-                                                                                  return false;
-                                                                                }
-                                                                                var b = n === e;
-                                                                              } else {
-                                                                                var b = true;
-                                                                              }
-                                                                              if (b) {
-                                                                                if (s.ledgerNumber !== void 0) {
-                                                                                  let o = s.ledgerNumber;
-                                                                                  const n = e;
-                                                                                  if (!(typeof o == "number" && isFinite(o))) {
-                                                                                    i.errors = [{ instancePath: t + "/apply/core/info/ledgerNumber", schemaPath: "#/properties/apply/properties/core/properties/info/properties/ledgerNumber/type", keyword: "type", params: { type: "number" }, message: "must be number" }];
-                                                                                    return false;
-                                                                                  }
-                                                                                  var b = n === e;
-                                                                                } else {
-                                                                                  var b = true;
-                                                                                }
-                                                                                if (b) {
-                                                                                  if (s.authenticatedPeers !== void 0) {
-                                                                                    let o = s.authenticatedPeers;
-                                                                                    const n = e;
-                                                                                    if (!(typeof o == "number" && isFinite(o))) {
-                                                                                      i.errors = [{ instancePath: t + "/apply/core/info/authenticatedPeers", schemaPath: "#/properties/apply/properties/core/properties/info/properties/authenticatedPeers/type", keyword: "type", params: { type: "number" }, message: "must be number" }];
-                                                                                      return false;
-                                                                                    }
-                                                                                    var b = n === e;
-                                                                                  } else {
-                                                                                    var b = true;
-                                                                                  }
-                                                                                  if (b) {
-                                                                                    if (s.pendingPeers !== void 0) {
-                                                                                      let o = s.pendingPeers;
-                                                                                      const n = e;
-                                                                                      if (!(typeof o == "number" && isFinite(o))) {
-                                                                                        i.errors = [{ instancePath: t + "/apply/core/info/pendingPeers", schemaPath: "#/properties/apply/properties/core/properties/info/properties/pendingPeers/type", keyword: "type", params: { type: "number" }, message: "must be number" }];
-                                                                                        return false;
-                                                                                      }
-                                                                                      var b = n === e;
-                                                                                    } else {
-                                                                                      var b = true;
-                                                                                    }
-                                                                                    if (b) {
-                                                                                      if (s.startedOn !== void 0) {
-                                                                                        const o = e;
-                                                                                        if (typeof s.startedOn !== "string") {
-                                                                                          i.errors = [{ instancePath: t + "/apply/core/info/startedOn", schemaPath: "#/properties/apply/properties/core/properties/info/properties/startedOn/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
-                                                                                          return false;
-                                                                                        }
-                                                                                        var b = o === e;
-                                                                                      } else {
-                                                                                        var b = true;
-                                                                                      }
-                                                                                      if (b) {
-                                                                                        if (s.build !== void 0) {
-                                                                                          const o = e;
-                                                                                          if (typeof s.build !== "string") {
-                                                                                            i.errors = [{ instancePath: t + "/apply/core/info/build", schemaPath: "#/properties/apply/properties/core/properties/info/properties/build/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
-                                                                                            return false;
-                                                                                          }
-                                                                                          var b = o === e;
-                                                                                        } else {
-                                                                                          var b = true;
-                                                                                        }
-                                                                                        if (b) {
-                                                                                          if (s.quorum !== void 0) {
-                                                                                            let o = s.quorum;
-                                                                                            const n = e;
-                                                                                            if (e === n) {
-                                                                                              if (o && typeof o == "object" && !Array.isArray(o)) {
-                                                                                                if (o.agree !== void 0) {
-                                                                                                  let l = o.agree;
-                                                                                                  const g = e;
-                                                                                                  if (!(typeof l == "number" && (!(l % 1) && !isNaN(l)) && isFinite(l))) {
-                                                                                                    i.errors = [{ instancePath: t + "/apply/core/info/quorum/agree", schemaPath: "#/properties/apply/properties/core/properties/info/properties/quorum/properties/agree/type", keyword: "type", params: { type: "integer" }, message: "must be integer" }];
-                                                                                                    return false;
-                                                                                                  }
-                                                                                                  if (e === g) {
-                                                                                                    if (typeof l == "number" && isFinite(l)) {
-                                                                                                      if (l < 0 || isNaN(l)) {
-                                                                                                        i.errors = [{ instancePath: t + "/apply/core/info/quorum/agree", schemaPath: "#/properties/apply/properties/core/properties/info/properties/quorum/properties/agree/minimum", keyword: "minimum", params: { comparison: ">=", limit: 0 }, message: "must be >= 0" }];
-                                                                                                        return false;
-                                                                                                      }
-                                                                                                    }
-                                                                                                  }
-                                                                                                  var A = g === e;
-                                                                                                } else {
-                                                                                                  var A = true;
-                                                                                                }
-                                                                                                if (A) {
-                                                                                                  if (o.missing !== void 0) {
-                                                                                                    let l = o.missing;
-                                                                                                    const g = e;
-                                                                                                    if (!(typeof l == "number" && (!(l % 1) && !isNaN(l)) && isFinite(l))) {
-                                                                                                      i.errors = [{ instancePath: t + "/apply/core/info/quorum/missing", schemaPath: "#/properties/apply/properties/core/properties/info/properties/quorum/properties/missing/type", keyword: "type", params: { type: "integer" }, message: "must be integer" }];
-                                                                                                      return false;
-                                                                                                    }
-                                                                                                    if (e === g) {
-                                                                                                      if (typeof l == "number" && isFinite(l)) {
-                                                                                                        if (l < 0 || isNaN(l)) {
-                                                                                                          i.errors = [{ instancePath: t + "/apply/core/info/quorum/missing", schemaPath: "#/properties/apply/properties/core/properties/info/properties/quorum/properties/missing/minimum", keyword: "minimum", params: { comparison: ">=", limit: 0 }, message: "must be >= 0" }];
-                                                                                                          return false;
-                                                                                                        }
-                                                                                                      }
-                                                                                                    }
-                                                                                                    var A = g === e;
-                                                                                                  } else {
-                                                                                                    var A = true;
-                                                                                                  }
-                                                                                                  if (A) {
-                                                                                                    if (o.delayed !== void 0) {
-                                                                                                      let l = o.delayed;
-                                                                                                      const g = e;
-                                                                                                      if (!(typeof l == "number" && (!(l % 1) && !isNaN(l)) && isFinite(l))) {
-                                                                                                        i.errors = [{ instancePath: t + "/apply/core/info/quorum/delayed", schemaPath: "#/properties/apply/properties/core/properties/info/properties/quorum/properties/delayed/type", keyword: "type", params: { type: "integer" }, message: "must be integer" }];
-                                                                                                        return false;
-                                                                                                      }
-                                                                                                      if (e === g) {
-                                                                                                        if (typeof l == "number" && isFinite(l)) {
-                                                                                                          if (l < 0 || isNaN(l)) {
-                                                                                                            i.errors = [{ instancePath: t + "/apply/core/info/quorum/delayed", schemaPath: "#/properties/apply/properties/core/properties/info/properties/quorum/properties/delayed/minimum", keyword: "minimum", params: { comparison: ">=", limit: 0 }, message: "must be >= 0" }];
-                                                                                                            return false;
-                                                                                                          }
-                                                                                                        }
-                                                                                                      }
-                                                                                                      var A = g === e;
-                                                                                                    } else {
-                                                                                                      var A = true;
-                                                                                                    }
-                                                                                                    if (A) {
-                                                                                                      if (o.disagree !== void 0) {
-                                                                                                        let l = o.disagree;
-                                                                                                        const g = e;
-                                                                                                        if (!(typeof l == "number" && (!(l % 1) && !isNaN(l)) && isFinite(l))) {
-                                                                                                          i.errors = [{ instancePath: t + "/apply/core/info/quorum/disagree", schemaPath: "#/properties/apply/properties/core/properties/info/properties/quorum/properties/disagree/type", keyword: "type", params: { type: "integer" }, message: "must be integer" }];
-                                                                                                          return false;
-                                                                                                        }
-                                                                                                        if (e === g) {
-                                                                                                          if (typeof l == "number" && isFinite(l)) {
-                                                                                                            if (l < 0 || isNaN(l)) {
-                                                                                                              i.errors = [{ instancePath: t + "/apply/core/info/quorum/disagree", schemaPath: "#/properties/apply/properties/core/properties/info/properties/quorum/properties/disagree/minimum", keyword: "minimum", params: { comparison: ">=", limit: 0 }, message: "must be >= 0" }];
-                                                                                                              return false;
-                                                                                                            }
-                                                                                                          }
-                                                                                                        }
-                                                                                                        var A = g === e;
-                                                                                                      } else {
-                                                                                                        var A = true;
-                                                                                                      }
-                                                                                                      if (A) {
-                                                                                                        if (o.failAt !== void 0) {
-                                                                                                          let l = o.failAt;
-                                                                                                          const g = e;
-                                                                                                          if (!(typeof l == "number" && (!(l % 1) && !isNaN(l)) && isFinite(l))) {
-                                                                                                            i.errors = [{ instancePath: t + "/apply/core/info/quorum/failAt", schemaPath: "#/properties/apply/properties/core/properties/info/properties/quorum/properties/failAt/type", keyword: "type", params: { type: "integer" }, message: "must be integer" }];
-                                                                                                            return false;
-                                                                                                          }
-                                                                                                          if (e === g) {
-                                                                                                            if (typeof l == "number" && isFinite(l)) {
-                                                                                                              if (l < 0 || isNaN(l)) {
-                                                                                                                i.errors = [{ instancePath: t + "/apply/core/info/quorum/failAt", schemaPath: "#/properties/apply/properties/core/properties/info/properties/quorum/properties/failAt/minimum", keyword: "minimum", params: { comparison: ">=", limit: 0 }, message: "must be >= 0" }];
-                                                                                                                return false;
-                                                                                                              }
-                                                                                                            }
-                                                                                                          }
-                                                                                                          var A = g === e;
-                                                                                                        } else {
-                                                                                                          var A = true;
-                                                                                                        }
-                                                                                                        if (A) {
-                                                                                                          if (o.phase !== void 0) {
-                                                                                                            const l = e;
-                                                                                                            if (typeof o.phase !== "string") {
-                                                                                                              i.errors = [{ instancePath: t + "/apply/core/info/quorum/phase", schemaPath: "#/properties/apply/properties/core/properties/info/properties/quorum/properties/phase/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
-                                                                                                              return false;
-                                                                                                            }
-                                                                                                            var A = l === e;
-                                                                                                          } else {
-                                                                                                            var A = true;
-                                                                                                          }
-                                                                                                        }
-                                                                                                      }
-                                                                                                    }
-                                                                                                  }
-                                                                                                }
-                                                                                              } else {
-                                                                                                i.errors = [{ instancePath: t + "/apply/core/info/quorum", schemaPath: "#/properties/apply/properties/core/properties/info/properties/quorum/type", keyword: "type", params: { type: "object" }, message: "must be object" }];
-                                                                                                return false;
-                                                                                              }
-                                                                                            }
-                                                                                            var b = n === e;
-                                                                                          } else {
-                                                                                            var b = true;
-                                                                                          }
-                                                                                        }
-                                                                                      }
-                                                                                    }
-                                                                                  }
-                                                                                }
-                                                                              }
-                                                                            }
-                                                                          }
-                                                                        }
-                                                                      }
-                                                                    } else {
-                                                                      i.errors = [{ instancePath: t + "/apply/core/info", schemaPath: "#/properties/apply/properties/core/properties/info/type", keyword: "type", params: { type: "object" }, message: "must be object" }];
-                                                                      return false;
-                                                                    }
-                                                                  }
-                                                                  var P = a === e;
-                                                                } else {
-                                                                  var P = true;
+                                                            }
+                                                          }
+                                                        }
+                                                      }
+                                                    }
+                                                  }
+                                                }
+                                              }
+                                            }
+                                          } else {
+                                            i.errors = [{ instancePath: t + "/apply/core", schemaPath: "#/properties/apply/properties/core/type", keyword: "type", params: { type: "object" }, message: "must be object" }];
+                                            return false;
+                                          }
+                                        }
+                                        var u = y === e;
+                                      } else {
+                                        var u = true;
+                                      }
+                                      if (u) {
+                                        if (p.applied !== void 0) {
+                                          const r = e;
+                                          if (typeof p.applied !== "string") {
+                                            i.errors = [{ instancePath: t + "/apply/applied", schemaPath: "#/properties/apply/properties/applied/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
+                                            return false;
+                                          }
+                                          var u = r === e;
+                                        } else {
+                                          var u = true;
+                                        }
+                                        if (u) {
+                                          if (p.confirmed !== void 0) {
+                                            const r = e;
+                                            if (typeof p.confirmed !== "string") {
+                                              i.errors = [{ instancePath: t + "/apply/confirmed", schemaPath: "#/properties/apply/properties/confirmed/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
+                                              return false;
+                                            }
+                                            var u = r === e;
+                                          } else {
+                                            var u = true;
+                                          }
+                                          if (u) {
+                                            if (p.peers !== void 0) {
+                                              let r = p.peers;
+                                              const y = e;
+                                              if (e === y) {
+                                                if (Array.isArray(r)) {
+                                                  var ie = true;
+                                                  const m = r.length;
+                                                  for (let s = 0; s < m; s++) {
+                                                    let a = r[s];
+                                                    const I = e;
+                                                    if (e === I) {
+                                                      if (a && typeof a == "object" && !Array.isArray(a)) {
+                                                        let o;
+                                                        if (a.namespace === void 0 && (o = "namespace") || a.name === void 0 && (o = "name") || a.peerString === void 0 && (o = "peerString") || a.planned === void 0 && (o = "planned") || a.state === void 0 && (o = "state") || a.attempts === void 0 && (o = "attempts")) {
+                                                          i.errors = [{ instancePath: t + "/apply/peers/" + s, schemaPath: "#/properties/apply/properties/peers/items/required", keyword: "required", params: { missingProperty: o }, message: "must have required property '" + o + "'" }];
+                                                          return false;
+                                                        } else {
+                                                          if (a.cluster !== void 0) {
+                                                            const n = e;
+                                                            if (typeof a.cluster !== "string") {
+                                                              i.errors = [{ instancePath: t + "/apply/peers/" + s + "/cluster", schemaPath: "#/properties/apply/properties/peers/items/properties/cluster/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
+                                                              return false;
+                                                            }
+                                                            var c = n === e;
+                                                          } else {
+                                                            var c = true;
+                                                          }
+                                                          if (c) {
+                                                            if (a.namespace !== void 0) {
+                                                              const n = e;
+                                                              if (typeof a.namespace !== "string") {
+                                                                i.errors = [{ instancePath: t + "/apply/peers/" + s + "/namespace", schemaPath: "#/properties/apply/properties/peers/items/properties/namespace/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
+                                                                return false;
+                                                              }
+                                                              var c = n === e;
+                                                            } else {
+                                                              var c = true;
+                                                            }
+                                                            if (c) {
+                                                              if (a.name !== void 0) {
+                                                                const n = e;
+                                                                if (typeof a.name !== "string") {
+                                                                  i.errors = [{ instancePath: t + "/apply/peers/" + s + "/name", schemaPath: "#/properties/apply/properties/peers/items/properties/name/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
+                                                                  return false;
                                                                 }
-                                                                if (P) {
-                                                                  if (r.unreadPeers !== void 0) {
-                                                                    let s = r.unreadPeers;
-                                                                    const a = e;
-                                                                    if (!(typeof s == "number" && (!(s % 1) && !isNaN(s)) && isFinite(s))) {
-                                                                      i.errors = [{ instancePath: t + "/apply/core/unreadPeers", schemaPath: "#/properties/apply/properties/core/properties/unreadPeers/type", keyword: "type", params: { type: "integer" }, message: "must be integer" }];
+                                                                var c = n === e;
+                                                              } else {
+                                                                var c = true;
+                                                              }
+                                                              if (c) {
+                                                                if (a.peerString !== void 0) {
+                                                                  const n = e;
+                                                                  if (typeof a.peerString !== "string") {
+                                                                    i.errors = [{ instancePath: t + "/apply/peers/" + s + "/peerString", schemaPath: "#/properties/apply/properties/peers/items/properties/peerString/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
+                                                                    return false;
+                                                                  }
+                                                                  var c = n === e;
+                                                                } else {
+                                                                  var c = true;
+                                                                }
+                                                                if (c) {
+                                                                  if (a.planned !== void 0) {
+                                                                    const n = e;
+                                                                    if (typeof a.planned !== "boolean") {
+                                                                      i.errors = [{ instancePath: t + "/apply/peers/" + s + "/planned", schemaPath: "#/properties/apply/properties/peers/items/properties/planned/type", keyword: "type", params: { type: "boolean" }, message: "must be boolean" }];
                                                                       return false;
                                                                     }
-                                                                    if (e === a) {
-                                                                      if (typeof s == "number" && isFinite(s)) {
-                                                                        if (s < 0 || isNaN(s)) {
-                                                                          i.errors = [{ instancePath: t + "/apply/core/unreadPeers", schemaPath: "#/properties/apply/properties/core/properties/unreadPeers/minimum", keyword: "minimum", params: { comparison: ">=", limit: 0 }, message: "must be >= 0" }];
+                                                                    var c = n === e;
+                                                                  } else {
+                                                                    var c = true;
+                                                                  }
+                                                                  if (c) {
+                                                                    if (a.state !== void 0) {
+                                                                      const n = e;
+                                                                      if (typeof a.state !== "string") {
+                                                                        i.errors = [{ instancePath: t + "/apply/peers/" + s + "/state", schemaPath: "#/properties/apply/properties/peers/items/properties/state/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
+                                                                        return false;
+                                                                      }
+                                                                      var c = n === e;
+                                                                    } else {
+                                                                      var c = true;
+                                                                    }
+                                                                    if (c) {
+                                                                      if (a.direction !== void 0) {
+                                                                        const n = e;
+                                                                        if (typeof a.direction !== "string") {
+                                                                          i.errors = [{ instancePath: t + "/apply/peers/" + s + "/direction", schemaPath: "#/properties/apply/properties/peers/items/properties/direction/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
                                                                           return false;
                                                                         }
+                                                                        var c = n === e;
+                                                                      } else {
+                                                                        var c = true;
                                                                       }
-                                                                    }
-                                                                    var P = a === e;
-                                                                  } else {
-                                                                    var P = true;
-                                                                  }
-                                                                  if (P) {
-                                                                    if (r.reload !== void 0) {
-                                                                      const s = e;
-                                                                      if (typeof r.reload !== "string") {
-                                                                        i.errors = [{ instancePath: t + "/apply/core/reload", schemaPath: "#/properties/apply/properties/core/properties/reload/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
-                                                                        return false;
+                                                                      if (c) {
+                                                                        if (a.address !== void 0) {
+                                                                          const n = e;
+                                                                          if (typeof a.address !== "string") {
+                                                                            i.errors = [{ instancePath: t + "/apply/peers/" + s + "/address", schemaPath: "#/properties/apply/properties/peers/items/properties/address/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
+                                                                            return false;
+                                                                          }
+                                                                          var c = n === e;
+                                                                        } else {
+                                                                          var c = true;
+                                                                        }
+                                                                        if (c) {
+                                                                          if (a.nodeId !== void 0) {
+                                                                            const n = e;
+                                                                            if (typeof a.nodeId !== "string") {
+                                                                              i.errors = [{ instancePath: t + "/apply/peers/" + s + "/nodeId", schemaPath: "#/properties/apply/properties/peers/items/properties/nodeId/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
+                                                                              return false;
+                                                                            }
+                                                                            var c = n === e;
+                                                                          } else {
+                                                                            var c = true;
+                                                                          }
+                                                                          if (c) {
+                                                                            if (a.detail !== void 0) {
+                                                                              const n = e;
+                                                                              if (typeof a.detail !== "string") {
+                                                                                i.errors = [{ instancePath: t + "/apply/peers/" + s + "/detail", schemaPath: "#/properties/apply/properties/peers/items/properties/detail/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
+                                                                                return false;
+                                                                              }
+                                                                              var c = n === e;
+                                                                            } else {
+                                                                              var c = true;
+                                                                            }
+                                                                            if (c) {
+                                                                              if (a.refusal !== void 0) {
+                                                                                let n = a.refusal;
+                                                                                const F = e;
+                                                                                if (e === F) {
+                                                                                  if (n && typeof n == "object" && !Array.isArray(n)) {
+                                                                                    let g;
+                                                                                    if (n.reason === void 0 && (g = "reason") || n.cure === void 0 && (g = "cure")) {
+                                                                                      i.errors = [{ instancePath: t + "/apply/peers/" + s + "/refusal", schemaPath: "#/properties/apply/properties/peers/items/properties/refusal/required", keyword: "required", params: { missingProperty: g }, message: "must have required property '" + g + "'" }];
+                                                                                      return false;
+                                                                                    } else {
+                                                                                      if (n.reason !== void 0) {
+                                                                                        const k = e;
+                                                                                        if (typeof n.reason !== "string") {
+                                                                                          i.errors = [{ instancePath: t + "/apply/peers/" + s + "/refusal/reason", schemaPath: "#/properties/apply/properties/peers/items/properties/refusal/properties/reason/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
+                                                                                          return false;
+                                                                                        }
+                                                                                        var O = k === e;
+                                                                                      } else {
+                                                                                        var O = true;
+                                                                                      }
+                                                                                      if (O) {
+                                                                                        if (n.cure !== void 0) {
+                                                                                          const k = e;
+                                                                                          if (typeof n.cure !== "string") {
+                                                                                            i.errors = [{ instancePath: t + "/apply/peers/" + s + "/refusal/cure", schemaPath: "#/properties/apply/properties/peers/items/properties/refusal/properties/cure/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
+                                                                                            return false;
+                                                                                          }
+                                                                                          var O = k === e;
+                                                                                        } else {
+                                                                                          var O = true;
+                                                                                        }
+                                                                                        if (O) {
+                                                                                          if (n.noDrop !== void 0) {
+                                                                                            const k = e;
+                                                                                            if (typeof n.noDrop !== "string") {
+                                                                                              i.errors = [{ instancePath: t + "/apply/peers/" + s + "/refusal/noDrop", schemaPath: "#/properties/apply/properties/peers/items/properties/refusal/properties/noDrop/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
+                                                                                              return false;
+                                                                                            }
+                                                                                            var O = k === e;
+                                                                                          } else {
+                                                                                            var O = true;
+                                                                                          }
+                                                                                          if (O) {
+                                                                                            if (n.retryInSeconds !== void 0) {
+                                                                                              let k = n.retryInSeconds;
+                                                                                              const V = e;
+                                                                                              if (!(typeof k == "number" && (!(k % 1) && !isNaN(k)) && isFinite(k))) {
+                                                                                                i.errors = [{ instancePath: t + "/apply/peers/" + s + "/refusal/retryInSeconds", schemaPath: "#/properties/apply/properties/peers/items/properties/refusal/properties/retryInSeconds/type", keyword: "type", params: { type: "integer" }, message: "must be integer" }];
+                                                                                                return false;
+                                                                                              }
+                                                                                              if (e === V) {
+                                                                                                if (typeof k == "number" && isFinite(k)) {
+                                                                                                  if (k < 0 || isNaN(k)) {
+                                                                                                    i.errors = [{ instancePath: t + "/apply/peers/" + s + "/refusal/retryInSeconds", schemaPath: "#/properties/apply/properties/peers/items/properties/refusal/properties/retryInSeconds/minimum", keyword: "minimum", params: { comparison: ">=", limit: 0 }, message: "must be >= 0" }];
+                                                                                                    return false;
+                                                                                                  }
+                                                                                                }
+                                                                                              }
+                                                                                              var O = V === e;
+                                                                                            } else {
+                                                                                              var O = true;
+                                                                                            }
+                                                                                          }
+                                                                                        }
+                                                                                      }
+                                                                                    }
+                                                                                  } else {
+                                                                                    i.errors = [{ instancePath: t + "/apply/peers/" + s + "/refusal", schemaPath: "#/properties/apply/properties/peers/items/properties/refusal/type", keyword: "type", params: { type: "object" }, message: "must be object" }];
+                                                                                    return false;
+                                                                                  }
+                                                                                }
+                                                                                var c = F === e;
+                                                                              } else {
+                                                                                var c = true;
+                                                                              }
+                                                                              if (c) {
+                                                                                if (a.attempts !== void 0) {
+                                                                                  let n = a.attempts;
+                                                                                  const F = e;
+                                                                                  if (!(typeof n == "number" && (!(n % 1) && !isNaN(n)) && isFinite(n))) {
+                                                                                    i.errors = [{ instancePath: t + "/apply/peers/" + s + "/attempts", schemaPath: "#/properties/apply/properties/peers/items/properties/attempts/type", keyword: "type", params: { type: "integer" }, message: "must be integer" }];
+                                                                                    return false;
+                                                                                  }
+                                                                                  if (e === F) {
+                                                                                    if (typeof n == "number" && isFinite(n)) {
+                                                                                      if (n < 0 || isNaN(n)) {
+                                                                                        i.errors = [{ instancePath: t + "/apply/peers/" + s + "/attempts", schemaPath: "#/properties/apply/properties/peers/items/properties/attempts/minimum", keyword: "minimum", params: { comparison: ">=", limit: 0 }, message: "must be >= 0" }];
+                                                                                        return false;
+                                                                                      }
+                                                                                    }
+                                                                                  }
+                                                                                  var c = F === e;
+                                                                                } else {
+                                                                                  var c = true;
+                                                                                }
+                                                                              }
+                                                                            }
+                                                                          }
+                                                                        }
                                                                       }
-                                                                      var P = s === e;
-                                                                    } else {
-                                                                      var P = true;
                                                                     }
                                                                   }
                                                                 }
@@ -1467,11 +1702,18 @@ var ce = fe((be, X) => {
                                                             }
                                                           }
                                                         }
+                                                      } else {
+                                                        i.errors = [{ instancePath: t + "/apply/peers/" + s, schemaPath: "#/properties/apply/properties/peers/items/type", keyword: "type", params: { type: "object" }, message: "must be object" }];
+                                                        return false;
                                                       }
+                                                    }
+                                                    var ie = I === e;
+                                                    if (!ie) {
+                                                      break;
                                                     }
                                                   }
                                                 } else {
-                                                  i.errors = [{ instancePath: t + "/apply/core", schemaPath: "#/properties/apply/properties/core/type", keyword: "type", params: { type: "object" }, message: "must be object" }];
+                                                  i.errors = [{ instancePath: t + "/apply/peers", schemaPath: "#/properties/apply/properties/peers/type", keyword: "type", params: { type: "array" }, message: "must be array" }];
                                                   return false;
                                                 }
                                               }
@@ -1480,10 +1722,10 @@ var ce = fe((be, X) => {
                                               var u = true;
                                             }
                                             if (u) {
-                                              if (p.applied !== void 0) {
+                                              if (p.nodeId !== void 0) {
                                                 const r = e;
-                                                if (typeof p.applied !== "string") {
-                                                  i.errors = [{ instancePath: t + "/apply/applied", schemaPath: "#/properties/apply/properties/applied/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
+                                                if (typeof p.nodeId !== "string") {
+                                                  i.errors = [{ instancePath: t + "/apply/nodeId", schemaPath: "#/properties/apply/properties/nodeId/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
                                                   return false;
                                                 }
                                                 var u = r === e;
@@ -1491,314 +1733,98 @@ var ce = fe((be, X) => {
                                                 var u = true;
                                               }
                                               if (u) {
-                                                if (p.confirmed !== void 0) {
-                                                  const r = e;
-                                                  if (typeof p.confirmed !== "string") {
-                                                    i.errors = [{ instancePath: t + "/apply/confirmed", schemaPath: "#/properties/apply/properties/confirmed/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
+                                                if (p.dialBudget !== void 0) {
+                                                  let r = p.dialBudget;
+                                                  const y = e;
+                                                  if (!(typeof r == "number" && (!(r % 1) && !isNaN(r)) && isFinite(r))) {
+                                                    i.errors = [{ instancePath: t + "/apply/dialBudget", schemaPath: "#/properties/apply/properties/dialBudget/type", keyword: "type", params: { type: "integer" }, message: "must be integer" }];
                                                     return false;
                                                   }
-                                                  var u = r === e;
+                                                  if (e === y) {
+                                                    if (typeof r == "number" && isFinite(r)) {
+                                                      if (r < 0 || isNaN(r)) {
+                                                        i.errors = [{ instancePath: t + "/apply/dialBudget", schemaPath: "#/properties/apply/properties/dialBudget/minimum", keyword: "minimum", params: { comparison: ">=", limit: 0 }, message: "must be >= 0" }];
+                                                        return false;
+                                                      }
+                                                    }
+                                                  }
+                                                  var u = y === e;
                                                 } else {
                                                   var u = true;
                                                 }
                                                 if (u) {
-                                                  if (p.peers !== void 0) {
-                                                    let r = p.peers;
+                                                  if (p.drops !== void 0) {
+                                                    let r = p.drops;
                                                     const y = e;
                                                     if (e === y) {
-                                                      if (Array.isArray(r)) {
-                                                        var ie = true;
-                                                        const m = r.length;
-                                                        for (let s = 0; s < m; s++) {
-                                                          let a = r[s];
-                                                          const I = e;
-                                                          if (e === I) {
-                                                            if (a && typeof a == "object" && !Array.isArray(a)) {
-                                                              let o;
-                                                              if (a.namespace === void 0 && (o = "namespace") || a.name === void 0 && (o = "name") || a.peerString === void 0 && (o = "peerString") || a.planned === void 0 && (o = "planned") || a.state === void 0 && (o = "state") || a.attempts === void 0 && (o = "attempts")) {
-                                                                i.errors = [{ instancePath: t + "/apply/peers/" + s, schemaPath: "#/properties/apply/properties/peers/items/required", keyword: "required", params: { missingProperty: o }, message: "must have required property '" + o + "'" }];
+                                                      if (r && typeof r == "object" && !Array.isArray(r)) {
+                                                        let m;
+                                                        if (r.setting === void 0 && (m = "setting") || r.dead === void 0 && (m = "dead") || r.room === void 0 && (m = "room")) {
+                                                          i.errors = [{ instancePath: t + "/apply/drops", schemaPath: "#/properties/apply/properties/drops/required", keyword: "required", params: { missingProperty: m }, message: "must have required property '" + m + "'" }];
+                                                          return false;
+                                                        } else {
+                                                          if (r.setting !== void 0) {
+                                                            const s = e;
+                                                            if (typeof r.setting !== "string") {
+                                                              i.errors = [{ instancePath: t + "/apply/drops/setting", schemaPath: "#/properties/apply/properties/drops/properties/setting/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
+                                                              return false;
+                                                            }
+                                                            var j = s === e;
+                                                          } else {
+                                                            var j = true;
+                                                          }
+                                                          if (j) {
+                                                            if (r.dead !== void 0) {
+                                                              let s = r.dead;
+                                                              const a = e;
+                                                              if (!(typeof s == "number" && (!(s % 1) && !isNaN(s)) && isFinite(s))) {
+                                                                i.errors = [{ instancePath: t + "/apply/drops/dead", schemaPath: "#/properties/apply/properties/drops/properties/dead/type", keyword: "type", params: { type: "integer" }, message: "must be integer" }];
                                                                 return false;
-                                                              } else {
-                                                                if (a.cluster !== void 0) {
-                                                                  const n = e;
-                                                                  if (typeof a.cluster !== "string") {
-                                                                    i.errors = [{ instancePath: t + "/apply/peers/" + s + "/cluster", schemaPath: "#/properties/apply/properties/peers/items/properties/cluster/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
+                                                              }
+                                                              if (e === a) {
+                                                                if (typeof s == "number" && isFinite(s)) {
+                                                                  if (s < 0 || isNaN(s)) {
+                                                                    i.errors = [{ instancePath: t + "/apply/drops/dead", schemaPath: "#/properties/apply/properties/drops/properties/dead/minimum", keyword: "minimum", params: { comparison: ">=", limit: 0 }, message: "must be >= 0" }];
                                                                     return false;
-                                                                  }
-                                                                  var c = n === e;
-                                                                } else {
-                                                                  var c = true;
-                                                                }
-                                                                if (c) {
-                                                                  if (a.namespace !== void 0) {
-                                                                    const n = e;
-                                                                    if (typeof a.namespace !== "string") {
-                                                                      i.errors = [{ instancePath: t + "/apply/peers/" + s + "/namespace", schemaPath: "#/properties/apply/properties/peers/items/properties/namespace/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
-                                                                      return false;
-                                                                    }
-                                                                    var c = n === e;
-                                                                  } else {
-                                                                    var c = true;
-                                                                  }
-                                                                  if (c) {
-                                                                    if (a.name !== void 0) {
-                                                                      const n = e;
-                                                                      if (typeof a.name !== "string") {
-                                                                        i.errors = [{ instancePath: t + "/apply/peers/" + s + "/name", schemaPath: "#/properties/apply/properties/peers/items/properties/name/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
-                                                                        return false;
-                                                                      }
-                                                                      var c = n === e;
-                                                                    } else {
-                                                                      var c = true;
-                                                                    }
-                                                                    if (c) {
-                                                                      if (a.peerString !== void 0) {
-                                                                        const n = e;
-                                                                        if (typeof a.peerString !== "string") {
-                                                                          i.errors = [{ instancePath: t + "/apply/peers/" + s + "/peerString", schemaPath: "#/properties/apply/properties/peers/items/properties/peerString/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
-                                                                          return false;
-                                                                        }
-                                                                        var c = n === e;
-                                                                      } else {
-                                                                        var c = true;
-                                                                      }
-                                                                      if (c) {
-                                                                        if (a.planned !== void 0) {
-                                                                          const n = e;
-                                                                          if (typeof a.planned !== "boolean") {
-                                                                            i.errors = [{ instancePath: t + "/apply/peers/" + s + "/planned", schemaPath: "#/properties/apply/properties/peers/items/properties/planned/type", keyword: "type", params: { type: "boolean" }, message: "must be boolean" }];
-                                                                            return false;
-                                                                          }
-                                                                          var c = n === e;
-                                                                        } else {
-                                                                          var c = true;
-                                                                        }
-                                                                        if (c) {
-                                                                          if (a.state !== void 0) {
-                                                                            const n = e;
-                                                                            if (typeof a.state !== "string") {
-                                                                              i.errors = [{ instancePath: t + "/apply/peers/" + s + "/state", schemaPath: "#/properties/apply/properties/peers/items/properties/state/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
-                                                                              return false;
-                                                                            }
-                                                                            var c = n === e;
-                                                                          } else {
-                                                                            var c = true;
-                                                                          }
-                                                                          if (c) {
-                                                                            if (a.nodeId !== void 0) {
-                                                                              const n = e;
-                                                                              if (typeof a.nodeId !== "string") {
-                                                                                i.errors = [{ instancePath: t + "/apply/peers/" + s + "/nodeId", schemaPath: "#/properties/apply/properties/peers/items/properties/nodeId/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
-                                                                                return false;
-                                                                              }
-                                                                              var c = n === e;
-                                                                            } else {
-                                                                              var c = true;
-                                                                            }
-                                                                            if (c) {
-                                                                              if (a.direction !== void 0) {
-                                                                                const n = e;
-                                                                                if (typeof a.direction !== "string") {
-                                                                                  i.errors = [{ instancePath: t + "/apply/peers/" + s + "/direction", schemaPath: "#/properties/apply/properties/peers/items/properties/direction/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
-                                                                                  return false;
-                                                                                }
-                                                                                var c = n === e;
-                                                                              } else {
-                                                                                var c = true;
-                                                                              }
-                                                                              if (c) {
-                                                                                if (a.address !== void 0) {
-                                                                                  const n = e;
-                                                                                  if (typeof a.address !== "string") {
-                                                                                    i.errors = [{ instancePath: t + "/apply/peers/" + s + "/address", schemaPath: "#/properties/apply/properties/peers/items/properties/address/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
-                                                                                    return false;
-                                                                                  }
-                                                                                  var c = n === e;
-                                                                                } else {
-                                                                                  var c = true;
-                                                                                }
-                                                                                if (c) {
-                                                                                  if (a.detail !== void 0) {
-                                                                                    const n = e;
-                                                                                    if (typeof a.detail !== "string") {
-                                                                                      i.errors = [{ instancePath: t + "/apply/peers/" + s + "/detail", schemaPath: "#/properties/apply/properties/peers/items/properties/detail/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
-                                                                                      return false;
-                                                                                    }
-                                                                                    var c = n === e;
-                                                                                  } else {
-                                                                                    var c = true;
-                                                                                  }
-                                                                                  if (c) {
-                                                                                    if (a.refusal !== void 0) {
-                                                                                      let n = a.refusal;
-                                                                                      const S = e;
-                                                                                      if (e === S) {
-                                                                                        if (n && typeof n == "object" && !Array.isArray(n)) {
-                                                                                          let g;
-                                                                                          if (n.reason === void 0 && (g = "reason") || n.cure === void 0 && (g = "cure")) {
-                                                                                            i.errors = [{ instancePath: t + "/apply/peers/" + s + "/refusal", schemaPath: "#/properties/apply/properties/peers/items/properties/refusal/required", keyword: "required", params: { missingProperty: g }, message: "must have required property '" + g + "'" }];
-                                                                                            return false;
-                                                                                          } else {
-                                                                                            if (n.reason !== void 0) {
-                                                                                              const k = e;
-                                                                                              if (typeof n.reason !== "string") {
-                                                                                                i.errors = [{ instancePath: t + "/apply/peers/" + s + "/refusal/reason", schemaPath: "#/properties/apply/properties/peers/items/properties/refusal/properties/reason/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
-                                                                                                return false;
-                                                                                              }
-                                                                                              var O = k === e;
-                                                                                            } else {
-                                                                                              var O = true;
-                                                                                            }
-                                                                                            if (O) {
-                                                                                              if (n.cure !== void 0) {
-                                                                                                const k = e;
-                                                                                                if (typeof n.cure !== "string") {
-                                                                                                  i.errors = [{ instancePath: t + "/apply/peers/" + s + "/refusal/cure", schemaPath: "#/properties/apply/properties/peers/items/properties/refusal/properties/cure/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
-                                                                                                  return false;
-                                                                                                }
-                                                                                                var O = k === e;
-                                                                                              } else {
-                                                                                                var O = true;
-                                                                                              }
-                                                                                              if (O) {
-                                                                                                if (n.noDrop !== void 0) {
-                                                                                                  const k = e;
-                                                                                                  if (typeof n.noDrop !== "string") {
-                                                                                                    i.errors = [{ instancePath: t + "/apply/peers/" + s + "/refusal/noDrop", schemaPath: "#/properties/apply/properties/peers/items/properties/refusal/properties/noDrop/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
-                                                                                                    return false;
-                                                                                                  }
-                                                                                                  var O = k === e;
-                                                                                                } else {
-                                                                                                  var O = true;
-                                                                                                }
-                                                                                                if (O) {
-                                                                                                  if (n.retryInSeconds !== void 0) {
-                                                                                                    let k = n.retryInSeconds;
-                                                                                                    const V = e;
-                                                                                                    if (!(typeof k == "number" && (!(k % 1) && !isNaN(k)) && isFinite(k))) {
-                                                                                                      i.errors = [{ instancePath: t + "/apply/peers/" + s + "/refusal/retryInSeconds", schemaPath: "#/properties/apply/properties/peers/items/properties/refusal/properties/retryInSeconds/type", keyword: "type", params: { type: "integer" }, message: "must be integer" }];
-                                                                                                      return false;
-                                                                                                    }
-                                                                                                    if (e === V) {
-                                                                                                      if (typeof k == "number" && isFinite(k)) {
-                                                                                                        if (k < 0 || isNaN(k)) {
-                                                                                                          i.errors = [{ instancePath: t + "/apply/peers/" + s + "/refusal/retryInSeconds", schemaPath: "#/properties/apply/properties/peers/items/properties/refusal/properties/retryInSeconds/minimum", keyword: "minimum", params: { comparison: ">=", limit: 0 }, message: "must be >= 0" }];
-                                                                                                          return false;
-                                                                                                        }
-                                                                                                      }
-                                                                                                    }
-                                                                                                    var O = V === e;
-                                                                                                  } else {
-                                                                                                    var O = true;
-                                                                                                  }
-                                                                                                }
-                                                                                              }
-                                                                                            }
-                                                                                          }
-                                                                                        } else {
-                                                                                          i.errors = [{ instancePath: t + "/apply/peers/" + s + "/refusal", schemaPath: "#/properties/apply/properties/peers/items/properties/refusal/type", keyword: "type", params: { type: "object" }, message: "must be object" }];
-                                                                                          return false;
-                                                                                        }
-                                                                                      }
-                                                                                      var c = S === e;
-                                                                                    } else {
-                                                                                      var c = true;
-                                                                                    }
-                                                                                    if (c) {
-                                                                                      if (a.attempts !== void 0) {
-                                                                                        let n = a.attempts;
-                                                                                        const S = e;
-                                                                                        if (!(typeof n == "number" && (!(n % 1) && !isNaN(n)) && isFinite(n))) {
-                                                                                          i.errors = [{ instancePath: t + "/apply/peers/" + s + "/attempts", schemaPath: "#/properties/apply/properties/peers/items/properties/attempts/type", keyword: "type", params: { type: "integer" }, message: "must be integer" }];
-                                                                                          return false;
-                                                                                        }
-                                                                                        if (e === S) {
-                                                                                          if (typeof n == "number" && isFinite(n)) {
-                                                                                            if (n < 0 || isNaN(n)) {
-                                                                                              i.errors = [{ instancePath: t + "/apply/peers/" + s + "/attempts", schemaPath: "#/properties/apply/properties/peers/items/properties/attempts/minimum", keyword: "minimum", params: { comparison: ">=", limit: 0 }, message: "must be >= 0" }];
-                                                                                              return false;
-                                                                                            }
-                                                                                          }
-                                                                                        }
-                                                                                        var c = S === e;
-                                                                                      } else {
-                                                                                        var c = true;
-                                                                                      }
-                                                                                    }
-                                                                                  }
-                                                                                }
-                                                                              }
-                                                                            }
-                                                                          }
-                                                                        }
-                                                                      }
-                                                                    }
                                                                   }
                                                                 }
                                                               }
+                                                              var j = a === e;
                                                             } else {
-                                                              i.errors = [{ instancePath: t + "/apply/peers/" + s, schemaPath: "#/properties/apply/properties/peers/items/type", keyword: "type", params: { type: "object" }, message: "must be object" }];
-                                                              return false;
+                                                              var j = true;
                                                             }
-                                                          }
-                                                          var ie = I === e;
-                                                          if (!ie) {
-                                                            break;
-                                                          }
-                                                        }
-                                                      } else {
-                                                        i.errors = [{ instancePath: t + "/apply/peers", schemaPath: "#/properties/apply/properties/peers/type", keyword: "type", params: { type: "array" }, message: "must be array" }];
-                                                        return false;
-                                                      }
-                                                    }
-                                                    var u = y === e;
-                                                  } else {
-                                                    var u = true;
-                                                  }
-                                                  if (u) {
-                                                    if (p.nodeId !== void 0) {
-                                                      const r = e;
-                                                      if (typeof p.nodeId !== "string") {
-                                                        i.errors = [{ instancePath: t + "/apply/nodeId", schemaPath: "#/properties/apply/properties/nodeId/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
-                                                        return false;
-                                                      }
-                                                      var u = r === e;
-                                                    } else {
-                                                      var u = true;
-                                                    }
-                                                    if (u) {
-                                                      if (p.drops !== void 0) {
-                                                        let r = p.drops;
-                                                        const y = e;
-                                                        if (e === y) {
-                                                          if (r && typeof r == "object" && !Array.isArray(r)) {
-                                                            let m;
-                                                            if (r.setting === void 0 && (m = "setting") || r.dead === void 0 && (m = "dead") || r.room === void 0 && (m = "room")) {
-                                                              i.errors = [{ instancePath: t + "/apply/drops", schemaPath: "#/properties/apply/properties/drops/required", keyword: "required", params: { missingProperty: m }, message: "must have required property '" + m + "'" }];
-                                                              return false;
-                                                            } else {
-                                                              if (r.setting !== void 0) {
-                                                                const s = e;
-                                                                if (typeof r.setting !== "string") {
-                                                                  i.errors = [{ instancePath: t + "/apply/drops/setting", schemaPath: "#/properties/apply/properties/drops/properties/setting/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
+                                                            if (j) {
+                                                              if (r.room !== void 0) {
+                                                                let s = r.room;
+                                                                const a = e;
+                                                                if (!(typeof s == "number" && (!(s % 1) && !isNaN(s)) && isFinite(s))) {
+                                                                  i.errors = [{ instancePath: t + "/apply/drops/room", schemaPath: "#/properties/apply/properties/drops/properties/room/type", keyword: "type", params: { type: "integer" }, message: "must be integer" }];
                                                                   return false;
                                                                 }
-                                                                var j = s === e;
+                                                                if (e === a) {
+                                                                  if (typeof s == "number" && isFinite(s)) {
+                                                                    if (s < 0 || isNaN(s)) {
+                                                                      i.errors = [{ instancePath: t + "/apply/drops/room", schemaPath: "#/properties/apply/properties/drops/properties/room/minimum", keyword: "minimum", params: { comparison: ">=", limit: 0 }, message: "must be >= 0" }];
+                                                                      return false;
+                                                                    }
+                                                                  }
+                                                                }
+                                                                var j = a === e;
                                                               } else {
                                                                 var j = true;
                                                               }
                                                               if (j) {
-                                                                if (r.dead !== void 0) {
-                                                                  let s = r.dead;
+                                                                if (r.yield !== void 0) {
+                                                                  let s = r.yield;
                                                                   const a = e;
                                                                   if (!(typeof s == "number" && (!(s % 1) && !isNaN(s)) && isFinite(s))) {
-                                                                    i.errors = [{ instancePath: t + "/apply/drops/dead", schemaPath: "#/properties/apply/properties/drops/properties/dead/type", keyword: "type", params: { type: "integer" }, message: "must be integer" }];
+                                                                    i.errors = [{ instancePath: t + "/apply/drops/yield", schemaPath: "#/properties/apply/properties/drops/properties/yield/type", keyword: "type", params: { type: "integer" }, message: "must be integer" }];
                                                                     return false;
                                                                   }
                                                                   if (e === a) {
                                                                     if (typeof s == "number" && isFinite(s)) {
                                                                       if (s < 0 || isNaN(s)) {
-                                                                        i.errors = [{ instancePath: t + "/apply/drops/dead", schemaPath: "#/properties/apply/properties/drops/properties/dead/minimum", keyword: "minimum", params: { comparison: ">=", limit: 0 }, message: "must be >= 0" }];
+                                                                        i.errors = [{ instancePath: t + "/apply/drops/yield", schemaPath: "#/properties/apply/properties/drops/properties/yield/minimum", keyword: "minimum", params: { comparison: ">=", limit: 0 }, message: "must be >= 0" }];
                                                                         return false;
                                                                       }
                                                                     }
@@ -1808,17 +1834,17 @@ var ce = fe((be, X) => {
                                                                   var j = true;
                                                                 }
                                                                 if (j) {
-                                                                  if (r.room !== void 0) {
-                                                                    let s = r.room;
+                                                                  if (r.undo !== void 0) {
+                                                                    let s = r.undo;
                                                                     const a = e;
                                                                     if (!(typeof s == "number" && (!(s % 1) && !isNaN(s)) && isFinite(s))) {
-                                                                      i.errors = [{ instancePath: t + "/apply/drops/room", schemaPath: "#/properties/apply/properties/drops/properties/room/type", keyword: "type", params: { type: "integer" }, message: "must be integer" }];
+                                                                      i.errors = [{ instancePath: t + "/apply/drops/undo", schemaPath: "#/properties/apply/properties/drops/properties/undo/type", keyword: "type", params: { type: "integer" }, message: "must be integer" }];
                                                                       return false;
                                                                     }
                                                                     if (e === a) {
                                                                       if (typeof s == "number" && isFinite(s)) {
                                                                         if (s < 0 || isNaN(s)) {
-                                                                          i.errors = [{ instancePath: t + "/apply/drops/room", schemaPath: "#/properties/apply/properties/drops/properties/room/minimum", keyword: "minimum", params: { comparison: ">=", limit: 0 }, message: "must be >= 0" }];
+                                                                          i.errors = [{ instancePath: t + "/apply/drops/undo", schemaPath: "#/properties/apply/properties/drops/properties/undo/minimum", keyword: "minimum", params: { comparison: ">=", limit: 0 }, message: "must be >= 0" }];
                                                                           return false;
                                                                         }
                                                                       }
@@ -1827,53 +1853,61 @@ var ce = fe((be, X) => {
                                                                   } else {
                                                                     var j = true;
                                                                   }
-                                                                  if (j) {
-                                                                    if (r.yield !== void 0) {
-                                                                      let s = r.yield;
-                                                                      const a = e;
-                                                                      if (!(typeof s == "number" && (!(s % 1) && !isNaN(s)) && isFinite(s))) {
-                                                                        i.errors = [{ instancePath: t + "/apply/drops/yield", schemaPath: "#/properties/apply/properties/drops/properties/yield/type", keyword: "type", params: { type: "integer" }, message: "must be integer" }];
-                                                                        return false;
-                                                                      }
-                                                                      if (e === a) {
-                                                                        if (typeof s == "number" && isFinite(s)) {
-                                                                          if (s < 0 || isNaN(s)) {
-                                                                            i.errors = [{ instancePath: t + "/apply/drops/yield", schemaPath: "#/properties/apply/properties/drops/properties/yield/minimum", keyword: "minimum", params: { comparison: ">=", limit: 0 }, message: "must be >= 0" }];
-                                                                            return false;
-                                                                          }
-                                                                        }
-                                                                      }
-                                                                      var j = a === e;
-                                                                    } else {
-                                                                      var j = true;
-                                                                    }
-                                                                    if (j) {
-                                                                      if (r.undo !== void 0) {
-                                                                        let s = r.undo;
-                                                                        const a = e;
-                                                                        if (!(typeof s == "number" && (!(s % 1) && !isNaN(s)) && isFinite(s))) {
-                                                                          i.errors = [{ instancePath: t + "/apply/drops/undo", schemaPath: "#/properties/apply/properties/drops/properties/undo/type", keyword: "type", params: { type: "integer" }, message: "must be integer" }];
-                                                                          return false;
-                                                                        }
-                                                                        if (e === a) {
-                                                                          if (typeof s == "number" && isFinite(s)) {
-                                                                            if (s < 0 || isNaN(s)) {
-                                                                              i.errors = [{ instancePath: t + "/apply/drops/undo", schemaPath: "#/properties/apply/properties/drops/properties/undo/minimum", keyword: "minimum", params: { comparison: ">=", limit: 0 }, message: "must be >= 0" }];
-                                                                              return false;
-                                                                            }
-                                                                          }
-                                                                        }
-                                                                        var j = a === e;
-                                                                      } else {
-                                                                        var j = true;
-                                                                      }
-                                                                    }
-                                                                  }
                                                                 }
                                                               }
                                                             }
+                                                          }
+                                                        }
+                                                      } else {
+                                                        i.errors = [{ instancePath: t + "/apply/drops", schemaPath: "#/properties/apply/properties/drops/type", keyword: "type", params: { type: "object" }, message: "must be object" }];
+                                                        return false;
+                                                      }
+                                                    }
+                                                    var u = y === e;
+                                                  } else {
+                                                    var u = true;
+                                                  }
+                                                  if (u) {
+                                                    if (p.otherNetworks !== void 0) {
+                                                      let r = p.otherNetworks;
+                                                      const y = e;
+                                                      if (!(typeof r == "number" && (!(r % 1) && !isNaN(r)) && isFinite(r))) {
+                                                        i.errors = [{ instancePath: t + "/apply/otherNetworks", schemaPath: "#/properties/apply/properties/otherNetworks/type", keyword: "type", params: { type: "integer" }, message: "must be integer" }];
+                                                        return false;
+                                                      }
+                                                      if (e === y) {
+                                                        if (typeof r == "number" && isFinite(r)) {
+                                                          if (r < 0 || isNaN(r)) {
+                                                            i.errors = [{ instancePath: t + "/apply/otherNetworks", schemaPath: "#/properties/apply/properties/otherNetworks/minimum", keyword: "minimum", params: { comparison: ">=", limit: 0 }, message: "must be >= 0" }];
+                                                            return false;
+                                                          }
+                                                        }
+                                                      }
+                                                      var u = y === e;
+                                                    } else {
+                                                      var u = true;
+                                                    }
+                                                    if (u) {
+                                                      if (p.usurping !== void 0) {
+                                                        let r = p.usurping;
+                                                        const y = e;
+                                                        if (e === y) {
+                                                          if (Array.isArray(r)) {
+                                                            var pe = true;
+                                                            const m = r.length;
+                                                            for (let s = 0; s < m; s++) {
+                                                              const a = e;
+                                                              if (typeof r[s] !== "string") {
+                                                                i.errors = [{ instancePath: t + "/apply/usurping/" + s, schemaPath: "#/properties/apply/properties/usurping/items/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
+                                                                return false;
+                                                              }
+                                                              var pe = a === e;
+                                                              if (!pe) {
+                                                                break;
+                                                              }
+                                                            }
                                                           } else {
-                                                            i.errors = [{ instancePath: t + "/apply/drops", schemaPath: "#/properties/apply/properties/drops/type", keyword: "type", params: { type: "object" }, message: "must be object" }];
+                                                            i.errors = [{ instancePath: t + "/apply/usurping", schemaPath: "#/properties/apply/properties/usurping/type", keyword: "type", params: { type: "array" }, message: "must be array" }];
                                                             return false;
                                                           }
                                                         }
@@ -1882,19 +1916,27 @@ var ce = fe((be, X) => {
                                                         var u = true;
                                                       }
                                                       if (u) {
-                                                        if (p.otherNetworks !== void 0) {
-                                                          let r = p.otherNetworks;
+                                                        if (p.special !== void 0) {
+                                                          let r = p.special;
                                                           const y = e;
-                                                          if (!(typeof r == "number" && (!(r % 1) && !isNaN(r)) && isFinite(r))) {
-                                                            i.errors = [{ instancePath: t + "/apply/otherNetworks", schemaPath: "#/properties/apply/properties/otherNetworks/type", keyword: "type", params: { type: "integer" }, message: "must be integer" }];
-                                                            return false;
-                                                          }
                                                           if (e === y) {
-                                                            if (typeof r == "number" && isFinite(r)) {
-                                                              if (r < 0 || isNaN(r)) {
-                                                                i.errors = [{ instancePath: t + "/apply/otherNetworks", schemaPath: "#/properties/apply/properties/otherNetworks/minimum", keyword: "minimum", params: { comparison: ">=", limit: 0 }, message: "must be >= 0" }];
-                                                                return false;
+                                                            if (Array.isArray(r)) {
+                                                              var ae = true;
+                                                              const m = r.length;
+                                                              for (let s = 0; s < m; s++) {
+                                                                const a = e;
+                                                                if (typeof r[s] !== "string") {
+                                                                  i.errors = [{ instancePath: t + "/apply/special/" + s, schemaPath: "#/properties/apply/properties/special/items/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
+                                                                  return false;
+                                                                }
+                                                                var ae = a === e;
+                                                                if (!ae) {
+                                                                  break;
+                                                                }
                                                               }
+                                                            } else {
+                                                              i.errors = [{ instancePath: t + "/apply/special", schemaPath: "#/properties/apply/properties/special/type", keyword: "type", params: { type: "array" }, message: "must be array" }];
+                                                              return false;
                                                             }
                                                           }
                                                           var u = y === e;
@@ -1902,10 +1944,10 @@ var ce = fe((be, X) => {
                                                           var u = true;
                                                         }
                                                         if (u) {
-                                                          if (p.listed !== void 0) {
+                                                          if (p.lastError !== void 0) {
                                                             const r = e;
-                                                            if (typeof p.listed !== "boolean") {
-                                                              i.errors = [{ instancePath: t + "/apply/listed", schemaPath: "#/properties/apply/properties/listed/type", keyword: "type", params: { type: "boolean" }, message: "must be boolean" }];
+                                                            if (typeof p.lastError !== "string") {
+                                                              i.errors = [{ instancePath: t + "/apply/lastError", schemaPath: "#/properties/apply/properties/lastError/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
                                                               return false;
                                                             }
                                                             var u = r === e;
@@ -1913,19 +1955,72 @@ var ce = fe((be, X) => {
                                                             var u = true;
                                                           }
                                                           if (u) {
-                                                            if (p.dialBudget !== void 0) {
-                                                              let r = p.dialBudget;
+                                                            if (p.noRoom !== void 0) {
+                                                              let r = p.noRoom;
                                                               const y = e;
-                                                              if (!(typeof r == "number" && (!(r % 1) && !isNaN(r)) && isFinite(r))) {
-                                                                i.errors = [{ instancePath: t + "/apply/dialBudget", schemaPath: "#/properties/apply/properties/dialBudget/type", keyword: "type", params: { type: "integer" }, message: "must be integer" }];
-                                                                return false;
-                                                              }
                                                               if (e === y) {
-                                                                if (typeof r == "number" && isFinite(r)) {
-                                                                  if (r < 0 || isNaN(r)) {
-                                                                    i.errors = [{ instancePath: t + "/apply/dialBudget", schemaPath: "#/properties/apply/properties/dialBudget/minimum", keyword: "minimum", params: { comparison: ">=", limit: 0 }, message: "must be >= 0" }];
+                                                                if (r && typeof r == "object" && !Array.isArray(r)) {
+                                                                  let m;
+                                                                  if (r.limit === void 0 && (m = "limit") || r.validators === void 0 && (m = "validators") || r.noDrop === void 0 && (m = "noDrop")) {
+                                                                    i.errors = [{ instancePath: t + "/apply/noRoom", schemaPath: "#/properties/apply/properties/noRoom/required", keyword: "required", params: { missingProperty: m }, message: "must have required property '" + m + "'" }];
                                                                     return false;
+                                                                  } else {
+                                                                    if (r.limit !== void 0) {
+                                                                      let s = r.limit;
+                                                                      const a = e;
+                                                                      if (!(typeof s == "number" && (!(s % 1) && !isNaN(s)) && isFinite(s))) {
+                                                                        i.errors = [{ instancePath: t + "/apply/noRoom/limit", schemaPath: "#/properties/apply/properties/noRoom/properties/limit/type", keyword: "type", params: { type: "integer" }, message: "must be integer" }];
+                                                                        return false;
+                                                                      }
+                                                                      if (e === a) {
+                                                                        if (typeof s == "number" && isFinite(s)) {
+                                                                          if (s < 0 || isNaN(s)) {
+                                                                            i.errors = [{ instancePath: t + "/apply/noRoom/limit", schemaPath: "#/properties/apply/properties/noRoom/properties/limit/minimum", keyword: "minimum", params: { comparison: ">=", limit: 0 }, message: "must be >= 0" }];
+                                                                            return false;
+                                                                          }
+                                                                        }
+                                                                      }
+                                                                      var U = a === e;
+                                                                    } else {
+                                                                      var U = true;
+                                                                    }
+                                                                    if (U) {
+                                                                      if (r.validators !== void 0) {
+                                                                        let s = r.validators;
+                                                                        const a = e;
+                                                                        if (!(typeof s == "number" && (!(s % 1) && !isNaN(s)) && isFinite(s))) {
+                                                                          i.errors = [{ instancePath: t + "/apply/noRoom/validators", schemaPath: "#/properties/apply/properties/noRoom/properties/validators/type", keyword: "type", params: { type: "integer" }, message: "must be integer" }];
+                                                                          return false;
+                                                                        }
+                                                                        if (e === a) {
+                                                                          if (typeof s == "number" && isFinite(s)) {
+                                                                            if (s < 0 || isNaN(s)) {
+                                                                              i.errors = [{ instancePath: t + "/apply/noRoom/validators", schemaPath: "#/properties/apply/properties/noRoom/properties/validators/minimum", keyword: "minimum", params: { comparison: ">=", limit: 0 }, message: "must be >= 0" }];
+                                                                              return false;
+                                                                            }
+                                                                          }
+                                                                        }
+                                                                        var U = a === e;
+                                                                      } else {
+                                                                        var U = true;
+                                                                      }
+                                                                      if (U) {
+                                                                        if (r.noDrop !== void 0) {
+                                                                          const s = e;
+                                                                          if (typeof r.noDrop !== "string") {
+                                                                            i.errors = [{ instancePath: t + "/apply/noRoom/noDrop", schemaPath: "#/properties/apply/properties/noRoom/properties/noDrop/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
+                                                                            return false;
+                                                                          }
+                                                                          var U = s === e;
+                                                                        } else {
+                                                                          var U = true;
+                                                                        }
+                                                                      }
+                                                                    }
                                                                   }
+                                                                } else {
+                                                                  i.errors = [{ instancePath: t + "/apply/noRoom", schemaPath: "#/properties/apply/properties/noRoom/type", keyword: "type", params: { type: "object" }, message: "must be object" }];
+                                                                  return false;
                                                                 }
                                                               }
                                                               var u = y === e;
@@ -1933,63 +2028,54 @@ var ce = fe((be, X) => {
                                                               var u = true;
                                                             }
                                                             if (u) {
-                                                              if (p.noRoom !== void 0) {
-                                                                let r = p.noRoom;
+                                                              if (p.undoneDrop !== void 0) {
+                                                                let r = p.undoneDrop;
                                                                 const y = e;
                                                                 if (e === y) {
                                                                   if (r && typeof r == "object" && !Array.isArray(r)) {
                                                                     let m;
-                                                                    if (r.limit === void 0 && (m = "limit") || r.validators === void 0 && (m = "validators") || r.noDrop === void 0 && (m = "noDrop")) {
-                                                                      i.errors = [{ instancePath: t + "/apply/noRoom", schemaPath: "#/properties/apply/properties/noRoom/required", keyword: "required", params: { missingProperty: m }, message: "must have required property '" + m + "'" }];
+                                                                    if (r.address === void 0 && (m = "address") || r.nodeId === void 0 && (m = "nodeId") || r.retryInSeconds === void 0 && (m = "retryInSeconds")) {
+                                                                      i.errors = [{ instancePath: t + "/apply/undoneDrop", schemaPath: "#/properties/apply/properties/undoneDrop/required", keyword: "required", params: { missingProperty: m }, message: "must have required property '" + m + "'" }];
                                                                       return false;
                                                                     } else {
-                                                                      if (r.limit !== void 0) {
-                                                                        let s = r.limit;
-                                                                        const a = e;
-                                                                        if (!(typeof s == "number" && (!(s % 1) && !isNaN(s)) && isFinite(s))) {
-                                                                          i.errors = [{ instancePath: t + "/apply/noRoom/limit", schemaPath: "#/properties/apply/properties/noRoom/properties/limit/type", keyword: "type", params: { type: "integer" }, message: "must be integer" }];
+                                                                      if (r.address !== void 0) {
+                                                                        const s = e;
+                                                                        if (typeof r.address !== "string") {
+                                                                          i.errors = [{ instancePath: t + "/apply/undoneDrop/address", schemaPath: "#/properties/apply/properties/undoneDrop/properties/address/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
                                                                           return false;
                                                                         }
-                                                                        if (e === a) {
-                                                                          if (typeof s == "number" && isFinite(s)) {
-                                                                            if (s < 0 || isNaN(s)) {
-                                                                              i.errors = [{ instancePath: t + "/apply/noRoom/limit", schemaPath: "#/properties/apply/properties/noRoom/properties/limit/minimum", keyword: "minimum", params: { comparison: ">=", limit: 0 }, message: "must be >= 0" }];
-                                                                              return false;
-                                                                            }
-                                                                          }
-                                                                        }
-                                                                        var $ = a === e;
+                                                                        var $ = s === e;
                                                                       } else {
                                                                         var $ = true;
                                                                       }
                                                                       if ($) {
-                                                                        if (r.validators !== void 0) {
-                                                                          let s = r.validators;
-                                                                          const a = e;
-                                                                          if (!(typeof s == "number" && (!(s % 1) && !isNaN(s)) && isFinite(s))) {
-                                                                            i.errors = [{ instancePath: t + "/apply/noRoom/validators", schemaPath: "#/properties/apply/properties/noRoom/properties/validators/type", keyword: "type", params: { type: "integer" }, message: "must be integer" }];
+                                                                        if (r.nodeId !== void 0) {
+                                                                          const s = e;
+                                                                          if (typeof r.nodeId !== "string") {
+                                                                            i.errors = [{ instancePath: t + "/apply/undoneDrop/nodeId", schemaPath: "#/properties/apply/properties/undoneDrop/properties/nodeId/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
                                                                             return false;
                                                                           }
-                                                                          if (e === a) {
-                                                                            if (typeof s == "number" && isFinite(s)) {
-                                                                              if (s < 0 || isNaN(s)) {
-                                                                                i.errors = [{ instancePath: t + "/apply/noRoom/validators", schemaPath: "#/properties/apply/properties/noRoom/properties/validators/minimum", keyword: "minimum", params: { comparison: ">=", limit: 0 }, message: "must be >= 0" }];
-                                                                                return false;
-                                                                              }
-                                                                            }
-                                                                          }
-                                                                          var $ = a === e;
+                                                                          var $ = s === e;
                                                                         } else {
                                                                           var $ = true;
                                                                         }
                                                                         if ($) {
-                                                                          if (r.noDrop !== void 0) {
-                                                                            const s = e;
-                                                                            if (typeof r.noDrop !== "string") {
-                                                                              i.errors = [{ instancePath: t + "/apply/noRoom/noDrop", schemaPath: "#/properties/apply/properties/noRoom/properties/noDrop/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
+                                                                          if (r.retryInSeconds !== void 0) {
+                                                                            let s = r.retryInSeconds;
+                                                                            const a = e;
+                                                                            if (!(typeof s == "number" && (!(s % 1) && !isNaN(s)) && isFinite(s))) {
+                                                                              i.errors = [{ instancePath: t + "/apply/undoneDrop/retryInSeconds", schemaPath: "#/properties/apply/properties/undoneDrop/properties/retryInSeconds/type", keyword: "type", params: { type: "integer" }, message: "must be integer" }];
                                                                               return false;
                                                                             }
-                                                                            var $ = s === e;
+                                                                            if (e === a) {
+                                                                              if (typeof s == "number" && isFinite(s)) {
+                                                                                if (s < 0 || isNaN(s)) {
+                                                                                  i.errors = [{ instancePath: t + "/apply/undoneDrop/retryInSeconds", schemaPath: "#/properties/apply/properties/undoneDrop/properties/retryInSeconds/minimum", keyword: "minimum", params: { comparison: ">=", limit: 0 }, message: "must be >= 0" }];
+                                                                                  return false;
+                                                                                }
+                                                                              }
+                                                                            }
+                                                                            var $ = a === e;
                                                                           } else {
                                                                             var $ = true;
                                                                           }
@@ -1997,7 +2083,7 @@ var ce = fe((be, X) => {
                                                                       }
                                                                     }
                                                                   } else {
-                                                                    i.errors = [{ instancePath: t + "/apply/noRoom", schemaPath: "#/properties/apply/properties/noRoom/type", keyword: "type", params: { type: "object" }, message: "must be object" }];
+                                                                    i.errors = [{ instancePath: t + "/apply/undoneDrop", schemaPath: "#/properties/apply/properties/undoneDrop/type", keyword: "type", params: { type: "object" }, message: "must be object" }];
                                                                     return false;
                                                                   }
                                                                 }
@@ -2006,95 +2092,74 @@ var ce = fe((be, X) => {
                                                                 var u = true;
                                                               }
                                                               if (u) {
-                                                                if (p.undoneDrop !== void 0) {
-                                                                  let r = p.undoneDrop;
-                                                                  const y = e;
-                                                                  if (e === y) {
-                                                                    if (r && typeof r == "object" && !Array.isArray(r)) {
-                                                                      let m;
-                                                                      if (r.address === void 0 && (m = "address") || r.nodeId === void 0 && (m = "nodeId") || r.retryInSeconds === void 0 && (m = "retryInSeconds")) {
-                                                                        i.errors = [{ instancePath: t + "/apply/undoneDrop", schemaPath: "#/properties/apply/properties/undoneDrop/required", keyword: "required", params: { missingProperty: m }, message: "must have required property '" + m + "'" }];
-                                                                        return false;
-                                                                      } else {
-                                                                        if (r.address !== void 0) {
-                                                                          const s = e;
-                                                                          if (typeof r.address !== "string") {
-                                                                            i.errors = [{ instancePath: t + "/apply/undoneDrop/address", schemaPath: "#/properties/apply/properties/undoneDrop/properties/address/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
-                                                                            return false;
-                                                                          }
-                                                                          var z = s === e;
-                                                                        } else {
-                                                                          var z = true;
-                                                                        }
-                                                                        if (z) {
-                                                                          if (r.nodeId !== void 0) {
-                                                                            const s = e;
-                                                                            if (typeof r.nodeId !== "string") {
-                                                                              i.errors = [{ instancePath: t + "/apply/undoneDrop/nodeId", schemaPath: "#/properties/apply/properties/undoneDrop/properties/nodeId/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
-                                                                              return false;
-                                                                            }
-                                                                            var z = s === e;
-                                                                          } else {
-                                                                            var z = true;
-                                                                          }
-                                                                          if (z) {
-                                                                            if (r.retryInSeconds !== void 0) {
-                                                                              let s = r.retryInSeconds;
-                                                                              const a = e;
-                                                                              if (!(typeof s == "number" && (!(s % 1) && !isNaN(s)) && isFinite(s))) {
-                                                                                i.errors = [{ instancePath: t + "/apply/undoneDrop/retryInSeconds", schemaPath: "#/properties/apply/properties/undoneDrop/properties/retryInSeconds/type", keyword: "type", params: { type: "integer" }, message: "must be integer" }];
-                                                                                return false;
-                                                                              }
-                                                                              if (e === a) {
-                                                                                if (typeof s == "number" && isFinite(s)) {
-                                                                                  if (s < 0 || isNaN(s)) {
-                                                                                    i.errors = [{ instancePath: t + "/apply/undoneDrop/retryInSeconds", schemaPath: "#/properties/apply/properties/undoneDrop/properties/retryInSeconds/minimum", keyword: "minimum", params: { comparison: ">=", limit: 0 }, message: "must be >= 0" }];
-                                                                                    return false;
-                                                                                  }
-                                                                                }
-                                                                              }
-                                                                              var z = a === e;
-                                                                            } else {
-                                                                              var z = true;
-                                                                            }
-                                                                          }
-                                                                        }
-                                                                      }
-                                                                    } else {
-                                                                      i.errors = [{ instancePath: t + "/apply/undoneDrop", schemaPath: "#/properties/apply/properties/undoneDrop/type", keyword: "type", params: { type: "object" }, message: "must be object" }];
-                                                                      return false;
-                                                                    }
+                                                                if (p.noOutsidePeer !== void 0) {
+                                                                  const r = e;
+                                                                  if (typeof p.noOutsidePeer !== "boolean") {
+                                                                    i.errors = [{ instancePath: t + "/apply/noOutsidePeer", schemaPath: "#/properties/apply/properties/noOutsidePeer/type", keyword: "type", params: { type: "boolean" }, message: "must be boolean" }];
+                                                                    return false;
                                                                   }
-                                                                  var u = y === e;
+                                                                  var u = r === e;
                                                                 } else {
                                                                   var u = true;
                                                                 }
                                                                 if (u) {
-                                                                  if (p.noOutsidePeer !== void 0) {
-                                                                    const r = e;
-                                                                    if (typeof p.noOutsidePeer !== "boolean") {
-                                                                      i.errors = [{ instancePath: t + "/apply/noOutsidePeer", schemaPath: "#/properties/apply/properties/noOutsidePeer/type", keyword: "type", params: { type: "boolean" }, message: "must be boolean" }];
-                                                                      return false;
+                                                                  if (p.omission !== void 0) {
+                                                                    let r = p.omission;
+                                                                    const y = e;
+                                                                    if (e === y) {
+                                                                      if (r && typeof r == "object" && !Array.isArray(r)) {
+                                                                        let m;
+                                                                        if (r.reason === void 0 && (m = "reason") || r.detail === void 0 && (m = "detail")) {
+                                                                          i.errors = [{ instancePath: t + "/apply/omission", schemaPath: "#/properties/apply/properties/omission/required", keyword: "required", params: { missingProperty: m }, message: "must have required property '" + m + "'" }];
+                                                                          return false;
+                                                                        } else {
+                                                                          if (r.reason !== void 0) {
+                                                                            const s = e;
+                                                                            if (typeof r.reason !== "string") {
+                                                                              i.errors = [{ instancePath: t + "/apply/omission/reason", schemaPath: "#/properties/apply/properties/omission/properties/reason/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
+                                                                              return false;
+                                                                            }
+                                                                            var L = s === e;
+                                                                          } else {
+                                                                            var L = true;
+                                                                          }
+                                                                          if (L) {
+                                                                            if (r.detail !== void 0) {
+                                                                              const s = e;
+                                                                              if (typeof r.detail !== "string") {
+                                                                                i.errors = [{ instancePath: t + "/apply/omission/detail", schemaPath: "#/properties/apply/properties/omission/properties/detail/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
+                                                                                return false;
+                                                                              }
+                                                                              var L = s === e;
+                                                                            } else {
+                                                                              var L = true;
+                                                                            }
+                                                                          }
+                                                                        }
+                                                                      } else {
+                                                                        i.errors = [{ instancePath: t + "/apply/omission", schemaPath: "#/properties/apply/properties/omission/type", keyword: "type", params: { type: "object" }, message: "must be object" }];
+                                                                        return false;
+                                                                      }
                                                                     }
-                                                                    var u = r === e;
+                                                                    var u = y === e;
                                                                   } else {
                                                                     var u = true;
                                                                   }
                                                                   if (u) {
-                                                                    if (p.omission !== void 0) {
-                                                                      let r = p.omission;
+                                                                    if (p.noPeers !== void 0) {
+                                                                      let r = p.noPeers;
                                                                       const y = e;
                                                                       if (e === y) {
                                                                         if (r && typeof r == "object" && !Array.isArray(r)) {
                                                                           let m;
                                                                           if (r.reason === void 0 && (m = "reason") || r.detail === void 0 && (m = "detail")) {
-                                                                            i.errors = [{ instancePath: t + "/apply/omission", schemaPath: "#/properties/apply/properties/omission/required", keyword: "required", params: { missingProperty: m }, message: "must have required property '" + m + "'" }];
+                                                                            i.errors = [{ instancePath: t + "/apply/noPeers", schemaPath: "#/properties/apply/properties/noPeers/required", keyword: "required", params: { missingProperty: m }, message: "must have required property '" + m + "'" }];
                                                                             return false;
                                                                           } else {
                                                                             if (r.reason !== void 0) {
                                                                               const s = e;
                                                                               if (typeof r.reason !== "string") {
-                                                                                i.errors = [{ instancePath: t + "/apply/omission/reason", schemaPath: "#/properties/apply/properties/omission/properties/reason/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
+                                                                                i.errors = [{ instancePath: t + "/apply/noPeers/reason", schemaPath: "#/properties/apply/properties/noPeers/properties/reason/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
                                                                                 return false;
                                                                               }
                                                                               var M = s === e;
@@ -2105,7 +2170,7 @@ var ce = fe((be, X) => {
                                                                               if (r.detail !== void 0) {
                                                                                 const s = e;
                                                                                 if (typeof r.detail !== "string") {
-                                                                                  i.errors = [{ instancePath: t + "/apply/omission/detail", schemaPath: "#/properties/apply/properties/omission/properties/detail/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
+                                                                                  i.errors = [{ instancePath: t + "/apply/noPeers/detail", schemaPath: "#/properties/apply/properties/noPeers/properties/detail/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
                                                                                   return false;
                                                                                 }
                                                                                 var M = s === e;
@@ -2115,7 +2180,7 @@ var ce = fe((be, X) => {
                                                                             }
                                                                           }
                                                                         } else {
-                                                                          i.errors = [{ instancePath: t + "/apply/omission", schemaPath: "#/properties/apply/properties/omission/type", keyword: "type", params: { type: "object" }, message: "must be object" }];
+                                                                          i.errors = [{ instancePath: t + "/apply/noPeers", schemaPath: "#/properties/apply/properties/noPeers/type", keyword: "type", params: { type: "object" }, message: "must be object" }];
                                                                           return false;
                                                                         }
                                                                       }
@@ -2124,41 +2189,26 @@ var ce = fe((be, X) => {
                                                                       var u = true;
                                                                     }
                                                                     if (u) {
-                                                                      if (p.noPeers !== void 0) {
-                                                                        let r = p.noPeers;
+                                                                      if (p.unidentified !== void 0) {
+                                                                        let r = p.unidentified;
                                                                         const y = e;
                                                                         if (e === y) {
-                                                                          if (r && typeof r == "object" && !Array.isArray(r)) {
-                                                                            let m;
-                                                                            if (r.reason === void 0 && (m = "reason") || r.detail === void 0 && (m = "detail")) {
-                                                                              i.errors = [{ instancePath: t + "/apply/noPeers", schemaPath: "#/properties/apply/properties/noPeers/required", keyword: "required", params: { missingProperty: m }, message: "must have required property '" + m + "'" }];
-                                                                              return false;
-                                                                            } else {
-                                                                              if (r.reason !== void 0) {
-                                                                                const s = e;
-                                                                                if (typeof r.reason !== "string") {
-                                                                                  i.errors = [{ instancePath: t + "/apply/noPeers/reason", schemaPath: "#/properties/apply/properties/noPeers/properties/reason/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
-                                                                                  return false;
-                                                                                }
-                                                                                var Q = s === e;
-                                                                              } else {
-                                                                                var Q = true;
+                                                                          if (Array.isArray(r)) {
+                                                                            var oe = true;
+                                                                            const m = r.length;
+                                                                            for (let s = 0; s < m; s++) {
+                                                                              const a = e;
+                                                                              if (typeof r[s] !== "string") {
+                                                                                i.errors = [{ instancePath: t + "/apply/unidentified/" + s, schemaPath: "#/properties/apply/properties/unidentified/items/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
+                                                                                return false;
                                                                               }
-                                                                              if (Q) {
-                                                                                if (r.detail !== void 0) {
-                                                                                  const s = e;
-                                                                                  if (typeof r.detail !== "string") {
-                                                                                    i.errors = [{ instancePath: t + "/apply/noPeers/detail", schemaPath: "#/properties/apply/properties/noPeers/properties/detail/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
-                                                                                    return false;
-                                                                                  }
-                                                                                  var Q = s === e;
-                                                                                } else {
-                                                                                  var Q = true;
-                                                                                }
+                                                                              var oe = a === e;
+                                                                              if (!oe) {
+                                                                                break;
                                                                               }
                                                                             }
                                                                           } else {
-                                                                            i.errors = [{ instancePath: t + "/apply/noPeers", schemaPath: "#/properties/apply/properties/noPeers/type", keyword: "type", params: { type: "object" }, message: "must be object" }];
+                                                                            i.errors = [{ instancePath: t + "/apply/unidentified", schemaPath: "#/properties/apply/properties/unidentified/type", keyword: "type", params: { type: "array" }, message: "must be array" }];
                                                                             return false;
                                                                           }
                                                                         }
@@ -2167,26 +2217,75 @@ var ce = fe((be, X) => {
                                                                         var u = true;
                                                                       }
                                                                       if (u) {
-                                                                        if (p.unidentified !== void 0) {
-                                                                          let r = p.unidentified;
+                                                                        if (p.sharedNodeIds !== void 0) {
+                                                                          let r = p.sharedNodeIds;
                                                                           const y = e;
                                                                           if (e === y) {
                                                                             if (Array.isArray(r)) {
-                                                                              var pe = true;
+                                                                              var ne = true;
                                                                               const m = r.length;
                                                                               for (let s = 0; s < m; s++) {
-                                                                                const a = e;
-                                                                                if (typeof r[s] !== "string") {
-                                                                                  i.errors = [{ instancePath: t + "/apply/unidentified/" + s, schemaPath: "#/properties/apply/properties/unidentified/items/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
-                                                                                  return false;
+                                                                                let a = r[s];
+                                                                                const I = e;
+                                                                                if (e === I) {
+                                                                                  if (a && typeof a == "object" && !Array.isArray(a)) {
+                                                                                    let o;
+                                                                                    if (a.nodeId === void 0 && (o = "nodeId") || a.pods === void 0 && (o = "pods")) {
+                                                                                      i.errors = [{ instancePath: t + "/apply/sharedNodeIds/" + s, schemaPath: "#/properties/apply/properties/sharedNodeIds/items/required", keyword: "required", params: { missingProperty: o }, message: "must have required property '" + o + "'" }];
+                                                                                      return false;
+                                                                                    } else {
+                                                                                      if (a.nodeId !== void 0) {
+                                                                                        const n = e;
+                                                                                        if (typeof a.nodeId !== "string") {
+                                                                                          i.errors = [{ instancePath: t + "/apply/sharedNodeIds/" + s + "/nodeId", schemaPath: "#/properties/apply/properties/sharedNodeIds/items/properties/nodeId/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
+                                                                                          return false;
+                                                                                        }
+                                                                                        var Q = n === e;
+                                                                                      } else {
+                                                                                        var Q = true;
+                                                                                      }
+                                                                                      if (Q) {
+                                                                                        if (a.pods !== void 0) {
+                                                                                          let n = a.pods;
+                                                                                          const F = e;
+                                                                                          if (e === F) {
+                                                                                            if (Array.isArray(n)) {
+                                                                                              var de = true;
+                                                                                              const g = n.length;
+                                                                                              for (let k = 0; k < g; k++) {
+                                                                                                const V = e;
+                                                                                                if (typeof n[k] !== "string") {
+                                                                                                  i.errors = [{ instancePath: t + "/apply/sharedNodeIds/" + s + "/pods/" + k, schemaPath: "#/properties/apply/properties/sharedNodeIds/items/properties/pods/items/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
+                                                                                                  return false;
+                                                                                                }
+                                                                                                var de = V === e;
+                                                                                                if (!de) {
+                                                                                                  break;
+                                                                                                }
+                                                                                              }
+                                                                                            } else {
+                                                                                              i.errors = [{ instancePath: t + "/apply/sharedNodeIds/" + s + "/pods", schemaPath: "#/properties/apply/properties/sharedNodeIds/items/properties/pods/type", keyword: "type", params: { type: "array" }, message: "must be array" }];
+                                                                                              return false;
+                                                                                            }
+                                                                                          }
+                                                                                          var Q = F === e;
+                                                                                        } else {
+                                                                                          var Q = true;
+                                                                                        }
+                                                                                      }
+                                                                                    }
+                                                                                  } else {
+                                                                                    i.errors = [{ instancePath: t + "/apply/sharedNodeIds/" + s, schemaPath: "#/properties/apply/properties/sharedNodeIds/items/type", keyword: "type", params: { type: "object" }, message: "must be object" }];
+                                                                                    return false;
+                                                                                  }
                                                                                 }
-                                                                                var pe = a === e;
-                                                                                if (!pe) {
+                                                                                var ne = I === e;
+                                                                                if (!ne) {
                                                                                   break;
                                                                                 }
                                                                               }
                                                                             } else {
-                                                                              i.errors = [{ instancePath: t + "/apply/unidentified", schemaPath: "#/properties/apply/properties/unidentified/type", keyword: "type", params: { type: "array" }, message: "must be array" }];
+                                                                              i.errors = [{ instancePath: t + "/apply/sharedNodeIds", schemaPath: "#/properties/apply/properties/sharedNodeIds/type", keyword: "type", params: { type: "array" }, message: "must be array" }];
                                                                               return false;
                                                                             }
                                                                           }
@@ -2195,12 +2294,12 @@ var ce = fe((be, X) => {
                                                                           var u = true;
                                                                         }
                                                                         if (u) {
-                                                                          if (p.sharedNodeIds !== void 0) {
-                                                                            let r = p.sharedNodeIds;
+                                                                          if (p.sharedAddresses !== void 0) {
+                                                                            let r = p.sharedAddresses;
                                                                             const y = e;
                                                                             if (e === y) {
                                                                               if (Array.isArray(r)) {
-                                                                                var ae = true;
+                                                                                var ye = true;
                                                                                 const m = r.length;
                                                                                 for (let s = 0; s < m; s++) {
                                                                                   let a = r[s];
@@ -2208,14 +2307,14 @@ var ce = fe((be, X) => {
                                                                                   if (e === I) {
                                                                                     if (a && typeof a == "object" && !Array.isArray(a)) {
                                                                                       let o;
-                                                                                      if (a.nodeId === void 0 && (o = "nodeId") || a.pods === void 0 && (o = "pods")) {
-                                                                                        i.errors = [{ instancePath: t + "/apply/sharedNodeIds/" + s, schemaPath: "#/properties/apply/properties/sharedNodeIds/items/required", keyword: "required", params: { missingProperty: o }, message: "must have required property '" + o + "'" }];
+                                                                                      if (a.address === void 0 && (o = "address") || a.peers === void 0 && (o = "peers")) {
+                                                                                        i.errors = [{ instancePath: t + "/apply/sharedAddresses/" + s, schemaPath: "#/properties/apply/properties/sharedAddresses/items/required", keyword: "required", params: { missingProperty: o }, message: "must have required property '" + o + "'" }];
                                                                                         return false;
                                                                                       } else {
-                                                                                        if (a.nodeId !== void 0) {
+                                                                                        if (a.address !== void 0) {
                                                                                           const n = e;
-                                                                                          if (typeof a.nodeId !== "string") {
-                                                                                            i.errors = [{ instancePath: t + "/apply/sharedNodeIds/" + s + "/nodeId", schemaPath: "#/properties/apply/properties/sharedNodeIds/items/properties/nodeId/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
+                                                                                          if (typeof a.address !== "string") {
+                                                                                            i.errors = [{ instancePath: t + "/apply/sharedAddresses/" + s + "/address", schemaPath: "#/properties/apply/properties/sharedAddresses/items/properties/address/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
                                                                                             return false;
                                                                                           }
                                                                                           var T = n === e;
@@ -2223,47 +2322,39 @@ var ce = fe((be, X) => {
                                                                                           var T = true;
                                                                                         }
                                                                                         if (T) {
-                                                                                          if (a.pods !== void 0) {
-                                                                                            let n = a.pods;
-                                                                                            const S = e;
-                                                                                            if (e === S) {
-                                                                                              if (Array.isArray(n)) {
-                                                                                                var oe = true;
-                                                                                                const g = n.length;
-                                                                                                for (let k = 0; k < g; k++) {
-                                                                                                  const V = e;
-                                                                                                  if (typeof n[k] !== "string") {
-                                                                                                    i.errors = [{ instancePath: t + "/apply/sharedNodeIds/" + s + "/pods/" + k, schemaPath: "#/properties/apply/properties/sharedNodeIds/items/properties/pods/items/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
-                                                                                                    return false;
-                                                                                                  }
-                                                                                                  var oe = V === e;
-                                                                                                  if (!oe) {
-                                                                                                    break;
-                                                                                                  }
+                                                                                          if (a.peers !== void 0) {
+                                                                                            let n = a.peers;
+                                                                                            const F = e;
+                                                                                            if (!(typeof n == "number" && (!(n % 1) && !isNaN(n)) && isFinite(n))) {
+                                                                                              i.errors = [{ instancePath: t + "/apply/sharedAddresses/" + s + "/peers", schemaPath: "#/properties/apply/properties/sharedAddresses/items/properties/peers/type", keyword: "type", params: { type: "integer" }, message: "must be integer" }];
+                                                                                              return false;
+                                                                                            }
+                                                                                            if (e === F) {
+                                                                                              if (typeof n == "number" && isFinite(n)) {
+                                                                                                if (n < 2 || isNaN(n)) {
+                                                                                                  i.errors = [{ instancePath: t + "/apply/sharedAddresses/" + s + "/peers", schemaPath: "#/properties/apply/properties/sharedAddresses/items/properties/peers/minimum", keyword: "minimum", params: { comparison: ">=", limit: 2 }, message: "must be >= 2" }];
+                                                                                                  return false;
                                                                                                 }
-                                                                                              } else {
-                                                                                                i.errors = [{ instancePath: t + "/apply/sharedNodeIds/" + s + "/pods", schemaPath: "#/properties/apply/properties/sharedNodeIds/items/properties/pods/type", keyword: "type", params: { type: "array" }, message: "must be array" }];
-                                                                                                return false;
                                                                                               }
                                                                                             }
-                                                                                            var T = S === e;
+                                                                                            var T = F === e;
                                                                                           } else {
                                                                                             var T = true;
                                                                                           }
                                                                                         }
                                                                                       }
                                                                                     } else {
-                                                                                      i.errors = [{ instancePath: t + "/apply/sharedNodeIds/" + s, schemaPath: "#/properties/apply/properties/sharedNodeIds/items/type", keyword: "type", params: { type: "object" }, message: "must be object" }];
+                                                                                      i.errors = [{ instancePath: t + "/apply/sharedAddresses/" + s, schemaPath: "#/properties/apply/properties/sharedAddresses/items/type", keyword: "type", params: { type: "object" }, message: "must be object" }];
                                                                                       return false;
                                                                                     }
                                                                                   }
-                                                                                  var ae = I === e;
-                                                                                  if (!ae) {
+                                                                                  var ye = I === e;
+                                                                                  if (!ye) {
                                                                                     break;
                                                                                   }
                                                                                 }
                                                                               } else {
-                                                                                i.errors = [{ instancePath: t + "/apply/sharedNodeIds", schemaPath: "#/properties/apply/properties/sharedNodeIds/type", keyword: "type", params: { type: "array" }, message: "must be array" }];
+                                                                                i.errors = [{ instancePath: t + "/apply/sharedAddresses", schemaPath: "#/properties/apply/properties/sharedAddresses/type", keyword: "type", params: { type: "array" }, message: "must be array" }];
                                                                                 return false;
                                                                               }
                                                                             }
@@ -2272,141 +2363,39 @@ var ce = fe((be, X) => {
                                                                             var u = true;
                                                                           }
                                                                           if (u) {
-                                                                            if (p.sharedAddresses !== void 0) {
-                                                                              let r = p.sharedAddresses;
+                                                                            if (p.documents !== void 0) {
+                                                                              let r = p.documents;
                                                                               const y = e;
-                                                                              if (e === y) {
-                                                                                if (Array.isArray(r)) {
-                                                                                  var ne = true;
-                                                                                  const m = r.length;
-                                                                                  for (let s = 0; s < m; s++) {
-                                                                                    let a = r[s];
-                                                                                    const I = e;
-                                                                                    if (e === I) {
-                                                                                      if (a && typeof a == "object" && !Array.isArray(a)) {
-                                                                                        let o;
-                                                                                        if (a.address === void 0 && (o = "address") || a.peers === void 0 && (o = "peers")) {
-                                                                                          i.errors = [{ instancePath: t + "/apply/sharedAddresses/" + s, schemaPath: "#/properties/apply/properties/sharedAddresses/items/required", keyword: "required", params: { missingProperty: o }, message: "must have required property '" + o + "'" }];
-                                                                                          return false;
-                                                                                        } else {
-                                                                                          if (a.address !== void 0) {
-                                                                                            const n = e;
-                                                                                            if (typeof a.address !== "string") {
-                                                                                              i.errors = [{ instancePath: t + "/apply/sharedAddresses/" + s + "/address", schemaPath: "#/properties/apply/properties/sharedAddresses/items/properties/address/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
-                                                                                              return false;
-                                                                                            }
-                                                                                            var U = n === e;
-                                                                                          } else {
-                                                                                            var U = true;
-                                                                                          }
-                                                                                          if (U) {
-                                                                                            if (a.peers !== void 0) {
-                                                                                              let n = a.peers;
-                                                                                              const S = e;
-                                                                                              if (!(typeof n == "number" && (!(n % 1) && !isNaN(n)) && isFinite(n))) {
-                                                                                                i.errors = [{ instancePath: t + "/apply/sharedAddresses/" + s + "/peers", schemaPath: "#/properties/apply/properties/sharedAddresses/items/properties/peers/type", keyword: "type", params: { type: "integer" }, message: "must be integer" }];
-                                                                                                return false;
-                                                                                              }
-                                                                                              if (e === S) {
-                                                                                                if (typeof n == "number" && isFinite(n)) {
-                                                                                                  if (n < 2 || isNaN(n)) {
-                                                                                                    i.errors = [{ instancePath: t + "/apply/sharedAddresses/" + s + "/peers", schemaPath: "#/properties/apply/properties/sharedAddresses/items/properties/peers/minimum", keyword: "minimum", params: { comparison: ">=", limit: 2 }, message: "must be >= 2" }];
-                                                                                                    return false;
-                                                                                                  }
-                                                                                                }
-                                                                                              }
-                                                                                              var U = S === e;
-                                                                                            } else {
-                                                                                              var U = true;
-                                                                                            }
-                                                                                          }
-                                                                                        }
-                                                                                      } else {
-                                                                                        i.errors = [{ instancePath: t + "/apply/sharedAddresses/" + s, schemaPath: "#/properties/apply/properties/sharedAddresses/items/type", keyword: "type", params: { type: "object" }, message: "must be object" }];
-                                                                                        return false;
-                                                                                      }
-                                                                                    }
-                                                                                    var ne = I === e;
-                                                                                    if (!ne) {
-                                                                                      break;
-                                                                                    }
-                                                                                  }
-                                                                                } else {
-                                                                                  i.errors = [{ instancePath: t + "/apply/sharedAddresses", schemaPath: "#/properties/apply/properties/sharedAddresses/type", keyword: "type", params: { type: "array" }, message: "must be array" }];
-                                                                                  return false;
-                                                                                }
+                                                                              if (!(r && typeof r == "object" && !Array.isArray(r))) {
+                                                                                i.errors = [{ instancePath: t + "/apply/documents", schemaPath: "#/properties/apply/properties/documents/type", keyword: "type", params: { type: "object" }, message: "must be object" }];
+                                                                                return false;
                                                                               }
                                                                               var u = y === e;
                                                                             } else {
                                                                               var u = true;
                                                                             }
                                                                             if (u) {
-                                                                              if (p.usurping !== void 0) {
-                                                                                let r = p.usurping;
+                                                                              if (p.revision !== void 0) {
+                                                                                let r = p.revision;
                                                                                 const y = e;
-                                                                                if (e === y) {
-                                                                                  if (Array.isArray(r)) {
-                                                                                    var de = true;
-                                                                                    const m = r.length;
-                                                                                    for (let s = 0; s < m; s++) {
-                                                                                      const a = e;
-                                                                                      if (typeof r[s] !== "string") {
-                                                                                        i.errors = [{ instancePath: t + "/apply/usurping/" + s, schemaPath: "#/properties/apply/properties/usurping/items/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
-                                                                                        return false;
-                                                                                      }
-                                                                                      var de = a === e;
-                                                                                      if (!de) {
-                                                                                        break;
-                                                                                      }
-                                                                                    }
-                                                                                  } else {
-                                                                                    i.errors = [{ instancePath: t + "/apply/usurping", schemaPath: "#/properties/apply/properties/usurping/type", keyword: "type", params: { type: "array" }, message: "must be array" }];
-                                                                                    return false;
-                                                                                  }
+                                                                                if (!(r && typeof r == "object" && !Array.isArray(r))) {
+                                                                                  i.errors = [{ instancePath: t + "/apply/revision", schemaPath: "#/properties/apply/properties/revision/type", keyword: "type", params: { type: "object" }, message: "must be object" }];
+                                                                                  return false;
                                                                                 }
                                                                                 var u = y === e;
                                                                               } else {
                                                                                 var u = true;
                                                                               }
                                                                               if (u) {
-                                                                                if (p.special !== void 0) {
-                                                                                  let r = p.special;
-                                                                                  const y = e;
-                                                                                  if (e === y) {
-                                                                                    if (Array.isArray(r)) {
-                                                                                      var ye = true;
-                                                                                      const m = r.length;
-                                                                                      for (let s = 0; s < m; s++) {
-                                                                                        const a = e;
-                                                                                        if (typeof r[s] !== "string") {
-                                                                                          i.errors = [{ instancePath: t + "/apply/special/" + s, schemaPath: "#/properties/apply/properties/special/items/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
-                                                                                          return false;
-                                                                                        }
-                                                                                        var ye = a === e;
-                                                                                        if (!ye) {
-                                                                                          break;
-                                                                                        }
-                                                                                      }
-                                                                                    } else {
-                                                                                      i.errors = [{ instancePath: t + "/apply/special", schemaPath: "#/properties/apply/properties/special/type", keyword: "type", params: { type: "array" }, message: "must be array" }];
-                                                                                      return false;
-                                                                                    }
+                                                                                if (p.unlisted !== void 0) {
+                                                                                  const r = e;
+                                                                                  if (!Array.isArray(p.unlisted)) {
+                                                                                    i.errors = [{ instancePath: t + "/apply/unlisted", schemaPath: "#/properties/apply/properties/unlisted/type", keyword: "type", params: { type: "array" }, message: "must be array" }];
+                                                                                    return false;
                                                                                   }
-                                                                                  var u = y === e;
+                                                                                  var u = r === e;
                                                                                 } else {
                                                                                   var u = true;
-                                                                                }
-                                                                                if (u) {
-                                                                                  if (p.lastError !== void 0) {
-                                                                                    const r = e;
-                                                                                    if (typeof p.lastError !== "string") {
-                                                                                      i.errors = [{ instancePath: t + "/apply/lastError", schemaPath: "#/properties/apply/properties/lastError/type", keyword: "type", params: { type: "string" }, message: "must be string" }];
-                                                                                      return false;
-                                                                                    }
-                                                                                    var u = r === e;
-                                                                                  } else {
-                                                                                    var u = true;
-                                                                                  }
                                                                                 }
                                                                               }
                                                                             }
@@ -2431,10 +2420,23 @@ var ce = fe((be, X) => {
                                       }
                                     }
                                   }
-                                } else {
-                                  i.errors = [{ instancePath: t + "/apply", schemaPath: "#/properties/apply/type", keyword: "type", params: { type: "object" }, message: "must be object" }];
-                                  return false;
                                 }
+                              } else {
+                                i.errors = [{ instancePath: t + "/apply", schemaPath: "#/properties/apply/type", keyword: "type", params: { type: "object" }, message: "must be object" }];
+                                return false;
+                              }
+                            }
+                            var h = _ === e;
+                          } else {
+                            var h = true;
+                          }
+                          if (h) {
+                            if (f.documents !== void 0) {
+                              let p = f.documents;
+                              const _ = e;
+                              if (!(p && typeof p == "object" && !Array.isArray(p))) {
+                                i.errors = [{ instancePath: t + "/documents", schemaPath: "#/properties/documents/type", keyword: "type", params: { type: "object" }, message: "must be object" }];
+                                return false;
                               }
                               var h = _ === e;
                             } else {
