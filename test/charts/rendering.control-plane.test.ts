@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { readFile, writeFile } from "node:fs/promises";
+import { readFile } from "node:fs/promises";
 import { before, describe, it } from "node:test";
 import { fileURLToPath } from "node:url";
 import type { KubeObject } from "../../lib/kube/KubeObject.ts";
@@ -8,6 +8,7 @@ import { parseWebhookSettings, webhookVariables } from "../../webhook/webhookSet
 import { readValues, type ChartValue } from "../../tools/generate/generateValuesTable.ts";
 import manifest from "../../package.json" with { type: "json" };
 import { useControlPlane } from "../../testkit/api/control-plane/useControlPlane.ts";
+import { readRendering, writeRendering } from "../../testkit/chart/golden.ts";
 import { readSchemaComplaints, renderChart } from "./renderChart.ts";
 import { valueSets } from "./valueSets.ts";
 
@@ -64,31 +65,39 @@ async function dryRun(objects: readonly KubeObject[]): Promise<void> {
 
 const namespace = control.skip ? "" : await control.namespace("dry");
 
+const renderings = new Map<string, { readonly text: string; readonly objects: readonly KubeObject[] }>();
+
+/** Renders a set of values once for all tests. */
+async function renderSet(name: string) {
+  const rendering = renderings.get(name) ?? { ...(await renderChart(control, { values: valueSets[name] ?? [] })) };
+  renderings.set(name, rendering);
+  return rendering;
+}
+
 describe("the chart renders", { skip: control.skip }, () => {
-  const rendered = new Map<string, readonly KubeObject[]>();
   for (const [name, values] of Object.entries(valueSets))
-    it(`the values "${name}" as golden/${name}.yaml says, every time`, async () => {
-      const { text, objects } = await renderChart(control, { values });
-      rendered.set(name, objects);
-      const file = new URL(`golden/${name}.yaml`, import.meta.url);
-      if (process.env["UPDATE_GOLDEN"] === "1") await writeFile(file, text);
-      assert.equal(text, await readFile(file, "utf8"));
+    it(`the values "${name}" as their golden file says, every time`, async () => {
+      const { text } = await renderSet(name);
+      if (process.env["UPDATE_GOLDEN"] === "1") await writeRendering(name, text);
+      assert.equal(text, await readRendering(name));
       assert.equal((await renderChart(control, { values })).text, text);
       await control.helm(["lint", "--strict", chart, ...values.flatMap((value) => ["--set", value])]);
     });
 
   it("objects that the server accepts, each of them", async () => {
-    for (const [name, objects] of rendered)
+    const served: KubeObject[] = [];
+    for (const name of Object.keys(valueSets)) {
+      const { objects } = await renderSet(name);
       assert.ok(objects.length > 8, `only ${objects.length} objects of ${name}`);
-    assert.equal(rendered.size, Object.keys(valueSets).length);
-    if (control.minor < 36) rendered.delete("injection-policy");
-    await dryRun([...rendered.values()].flat());
+      if (name !== "injection-policy" || control.minor >= 36) served.push(...objects);
+    }
+    await dryRun(served);
   });
 
   it("an environment that the webhook understands, name by name", async () => {
     const variables = settingsByVariable(webhookVariables);
-    for (const objects of rendered.values()) {
-      const environment = environmentOf(objects);
+    for (const set of Object.keys(valueSets)) {
+      const environment = environmentOf((await renderSet(set)).objects);
       const unread = Object.keys(environment).filter(
         (name) => !(name in variables) && name !== "NODE_OPTIONS",
       );

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
-import { readFile, writeFile } from "node:fs/promises";
 import { after, before, describe, it } from "node:test";
 import { runCommandLine } from "../../cli/runCommandLine.ts";
 import { HttpKubeApi } from "../../lib/kube/http/HttpKubeApi.ts";
 import { systemClock } from "../../lib/runtime/Clock.ts";
 import { RecordedTerminal } from "../../testkit/programs/RecordedTerminal.ts";
 import { useControlPlane } from "../../testkit/api/control-plane/useControlPlane.ts";
+import { readRights, type RightsHolder, writeRights } from "../../testkit/chart/golden.ts";
 import { allowedAccess, type Access } from "./allowedAccess.ts";
 import { InstalledChart } from "../../testkit/cluster/InstalledChart.ts";
 
@@ -109,11 +109,10 @@ describe("the rights of", { skip: control.skip }, () => {
     return `${lines.sort().join("\n")}\n`;
   }
 
-  async function check(token: string, golden: string): Promise<void> {
+  async function check(token: string, holder: RightsHolder): Promise<void> {
     const rights = describeRights(await allowedAccess(control, token, accesses));
-    const file = new URL(`golden/${golden}`, import.meta.url);
-    if (process.env["UPDATE_GOLDEN"] === "1") await writeFile(file, rights);
-    assert.equal(rights, await readFile(file, "utf8"));
+    if (process.env["UPDATE_GOLDEN"] === "1") await writeRights(holder, rights);
+    assert.equal(rights, await readRights(holder));
   }
 
   before(async () => {
@@ -128,20 +127,20 @@ describe("the rights of", { skip: control.skip }, () => {
     api.close();
   });
 
-  it("an agent are those of golden/agent-rights.txt, and no verb on any resource more", async () => {
+  it("an agent are those of the golden agent-rights.txt, and no verb on any resource more", async () => {
     assert.ok(accesses.length > 5000, `only ${accesses.length} accesses are tried`);
-    await check((await chart.agent("v0")).token, "agent-rights.txt");
+    await check((await chart.agent("v0")).token, "agent");
   });
 
-  it("the webhook are those of golden/webhook-rights.txt, and no verb on any resource more", async () => {
-    await check(await chart.webhook(), "webhook-rights.txt");
+  it("the webhook are those of the golden webhook-rights.txt, and no verb on any resource more", async () => {
+    await check(await chart.webhook(), "webhook");
   });
 
-  it("a linked cluster are those of golden/link-rights.txt, and no verb on any resource more", async () => {
+  it("a linked cluster are those of the golden link-rights.txt, and no verb on any resource more", async () => {
     const terminal = new RecordedTerminal();
     const where = ["--kubeconfig", control.kubeconfig, "--name", "here", "-n", chart.peers];
     assert.equal(await runCommandLine(["link", ...where, "--expires", "10m"], terminal), 0, terminal.remarks);
     const [, token = ""] = /token: (\S+)/.exec(terminal.output) ?? [];
-    await check(token, "link-rights.txt");
+    await check(token, "link");
   });
 });

@@ -1,4 +1,4 @@
-/** Sets of values, as `--set` takes them, whose rendering is kept in `golden/NAME.yaml`. */
+/** Sets of values, as `--set` takes them, whose renderings are kept in `testkit/chart/golden`. The default is first. */
 export const valueSets: Readonly<Record<string, readonly string[]>> = {
   default: [],
   everything: [

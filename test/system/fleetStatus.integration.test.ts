@@ -42,8 +42,7 @@ describe("the command line beside real agents", () => {
 
   before(async () => {
     directory = await mkdtemp(join(tmpdir(), "fleet-status-"));
-    const rendered = folder("../charts/golden/default.yaml");
-    plane = await MemoryPlane.open({ rendered, directory });
+    plane = await MemoryPlane.open({ directory });
     const dist = folder("../../dist");
     const onLine = (_program: string, line: LogLine): void => void logged.push(line);
     cluster = await LocalCluster.open({

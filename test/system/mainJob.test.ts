@@ -14,7 +14,7 @@ const path = (relative: string): string => fileURLToPath(new URL(relative, impor
 
 it("the built webhook and agents do the main job, from the label to the killed leader", async () => {
   const directory = await mkdtemp(join(tmpdir(), "main-job-"));
-  const plane = await MemoryPlane.open({ rendered: path("../charts/golden/default.yaml"), directory });
+  const plane = await MemoryPlane.open({ directory });
   const place = { namespace: "stellar", dist: path("../../dist"), directory };
   const cluster = await LocalCluster.open({ plane, cores: new FakeCores(), ...place });
   try {

@@ -1,4 +1,4 @@
-import { readFile, writeFile } from "node:fs/promises";
+import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseAllDocuments } from "yaml";
@@ -11,6 +11,7 @@ import { MemoryApi } from "../api/memory/MemoryApi.ts";
 import { MemoryApiServer } from "../api/memory/MemoryApiServer.ts";
 import { WebhookAdmission } from "../api/memory/WebhookAdmission.ts";
 import { tokenConnection } from "../api/tokenConnection.ts";
+import { readRendering } from "../chart/golden.ts";
 import { LocalNode } from "./LocalNode.ts";
 
 /** A control plane to run the main job on: the in-memory server or a real kube-apiserver. */
@@ -94,8 +95,6 @@ export class RealPlane implements Plane {
 }
 
 interface MemoryPlaneOptions {
-  /** File of the chart's objects. */
-  readonly rendered: string;
   /** For the kubeconfig. */
   readonly directory: string;
   /** Of the kubeconfig's cluster and context. */
@@ -106,7 +105,7 @@ interface MemoryPlaneOptions {
   readonly prepare?: (api: KubeApi) => Promise<void>;
 }
 
-/** The in-memory API server: needs nothing but Node. The chart comes as helm rendered it (`test/charts/golden`). */
+/** The in-memory API server: needs nothing but Node. The chart comes from its golden file, with the default values. */
 export class MemoryPlane implements Plane {
   readonly kind = "memory";
   readonly injection = "webhook";
@@ -149,7 +148,7 @@ export class MemoryPlane implements Plane {
   async installChart(namespace: string): Promise<void> {
     const signal = AbortSignal.timeout(10_000);
     await this.api.create({ apiVersion: "v1", kind: "Namespace", metadata: { name: namespace } }, { signal });
-    for (const document of parseAllDocuments(await readFile(this.#options.rendered, "utf8"))) {
+    for (const document of parseAllDocuments(await readRendering())) {
       const object = document.toJS() as KubeObject | null;
       // Helm creates these hooks later, not at installation.
       if (object && !object.metadata.annotations?.["helm.sh/hook"]) await this.api.create(object, { signal });

@@ -22,8 +22,6 @@ interface ClusterOptions {
   readonly count: number;
   /** Makes the Cores of all clusters. */
   readonly cores: LocalCores<LocalCore>;
-  /** File with the chart's objects. */
-  readonly rendered: string;
   /** Folder of the bundles. */
   readonly dist: string;
   readonly directory: string;
@@ -45,14 +43,13 @@ async function nameClusters(api: KubeApi, clusters: readonly string[]): Promise<
 
 /** Starts `count` clusters, each with an in-memory API server, the webhook and no validator yet. */
 export async function openClusters(options: ClusterOptions): Promise<readonly LinkedLocalCluster[]> {
-  const { cores, count, dist, rendered } = options;
+  const { cores, count, dist } = options;
   const open = async (name: string): Promise<LinkedLocalCluster> => {
     const directory = join(options.directory, name);
     await mkdir(directory, { recursive: true });
     const others = clusterNames.slice(0, count).filter((other) => other !== name);
     const prepare = (api: KubeApi): Promise<void> => nameClusters(api, others);
     const plane = await MemoryPlane.open({
-      rendered,
       directory,
       name,
       server: clusterNames.indexOf(name),

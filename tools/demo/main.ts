@@ -75,8 +75,6 @@ function readOptions(): Options | string {
   }
 }
 
-const rendered = fileURLToPath(new URL("../../test/charts/golden/default.yaml", import.meta.url));
-
 const folder = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 
 /** An external address of this machine: loopback addresses can't be mirrored between clusters. */
@@ -104,7 +102,7 @@ async function openCores({ clusters }: Options, directory: string): Promise<Loca
 
 /** Starts the demo's control plane. Rejects with instructions if a real control plane is unavailable. */
 async function openPlane({ kind, injection }: Options, directory: string, report: Report): Promise<Plane> {
-  if (kind === "memory") return MemoryPlane.open({ rendered, directory, name: "demo" });
+  if (kind === "memory") return MemoryPlane.open({ directory, name: "demo" });
   const binaries = await prepareBinaries(
     process.env,
     lineProgress((line) => report.say(line)),
@@ -141,7 +139,7 @@ async function play(report: Report, options: Options): Promise<number> {
   const runClusters = async (count: number): Promise<void> => {
     report.say(`Starting ${count} in-memory API servers and webhooks …`);
     const cores = await openCores(options, directory);
-    const opening = openClusters({ cores, count, rendered, dist: folder("../../dist"), directory });
+    const opening = openClusters({ cores, count, dist: folder("../../dist"), directory });
     linked = await report.during("until the webhooks are ready", opening);
     await runClusterSteps(linked, report);
     passed = report.summarize();

@@ -1,5 +1,5 @@
-import { readFile } from "node:fs/promises";
 import { type Document, isMap, isSeq, parseAllDocuments, type YAMLMap, type YAMLSeq } from "yaml";
+import { readRendering } from "../../testkit/chart/golden.ts";
 import { fillPage, type GeneratedFile } from "./GeneratedFile.ts";
 
 /** One rule of a role, and why it is there. */
@@ -54,12 +54,7 @@ function readRights(manifests: string): readonly Right[] {
   );
 }
 
-/** Rendered with all options that need rights; a test checks that it matches the chart. */
-const source = "test/charts/golden/everything.yaml";
-/** Policy injection can't be combined with those options. */
-const policySource = "test/charts/golden/injection-policy.yaml";
-
-/** The chart's fullname in that rendering. */
+/** The chart's fullname in the renderings that this reads. */
 const fullname = "peers";
 
 type Subject = "agents" | "webhook" | "viewers";
@@ -91,14 +86,15 @@ function tableOf(rights: readonly Right[], who: Subject): string {
 
 /** The security page with its tables of rights. Throws if the markers are missing or a right has no reason. */
 export async function generateRights(): Promise<readonly GeneratedFile[]> {
-  const common = readRights(await readFile(source, "utf8"));
+  // `everything` has all options that need rights but policy injection, which can't be combined with them.
+  const common = readRights(await readRendering("everything"));
   const known = new Set(common.map((right) => JSON.stringify(right)));
-  const ofPolicy = readRights(await readFile(policySource, "utf8"));
+  const ofPolicy = readRights(await readRendering("injection-policy"));
   const rights = [...common, ...ofPolicy.filter((right) => !known.has(JSON.stringify(right)))];
   for (const { role, resources, why } of rights) {
-    if (!subjects[role]) throw new Error(`${source}: nobody knows whose rights ${role} are`);
+    if (!subjects[role]) throw new Error(`add ${role} to the subjects in tools/generate/generateRights.ts`);
     if (why === "")
-      throw new Error(`${source} does not say why ${role} has a right to ${resources.join(", ")}`);
+      throw new Error(`the chart does not say why ${role} has a right to ${resources.join(", ")}`);
   }
   const text = `**Agents** (service accounts of injected pods in enabled namespaces):
 

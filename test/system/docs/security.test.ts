@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { describe, it } from "node:test";
+import { readRights, type RightsHolder } from "../../../testkit/chart/golden.ts";
 
 /** Resources that every account can access, regardless of its bindings. */
 const everybody = new Set([
@@ -11,8 +12,8 @@ const everybody = new Set([
 ]);
 
 /** The rights that test/charts/rights.control-plane.test.ts recorded: one resource and its verbs per line. */
-async function granted(file: string): Promise<readonly { resource: string; verbs: readonly string[] }[]> {
-  const text = await readFile(new URL(`../../charts/golden/${file}`, import.meta.url), "utf8");
+async function granted(holder: RightsHolder): Promise<readonly { resource: string; verbs: readonly string[] }[]> {
+  const text = await readRights(holder);
   return text
     .trim()
     .split("\n")
@@ -31,13 +32,13 @@ async function rowsAfter(words: string): Promise<readonly (readonly string[])[]>
 }
 
 describe("the page on security names each right", () => {
-  for (const [who, words, file] of [
-    ["of agents", "**Agents**", "agent-rights.txt"],
-    ["of the webhook", "**The webhook and provisioner**", "webhook-rights.txt"],
+  for (const [who, words, holder] of [
+    ["of agents", "**Agents**", "agent"],
+    ["of the webhook", "**The webhook and provisioner**", "webhook"],
   ] as const)
     it(who, async () => {
       const rows = await rowsAfter(words);
-      const rights = await granted(file);
+      const rights = await granted(holder);
       assert.ok(rights.length >= 5);
       for (const { resource, verbs } of rights) {
         const singular = resource.slice(0, -1).replace(/^cluster(?=role$)/, "");

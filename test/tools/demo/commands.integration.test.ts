@@ -26,11 +26,7 @@ describe("the command line in the demo's cluster", () => {
 
   before(async () => {
     directory = await mkdtemp(join(tmpdir(), "demo-commands-"));
-    plane = await MemoryPlane.open({
-      rendered: path("../../charts/golden/default.yaml"),
-      directory,
-      name: "demo",
-    });
+    plane = await MemoryPlane.open({ directory, name: "demo" });
     cluster = await LocalCluster.open({
       plane,
       cores: new FakeCores(),

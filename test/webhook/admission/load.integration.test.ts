@@ -45,7 +45,7 @@ describe(`the webhook's process in ${memory / mebibyte} MiB`, () => {
 
   before(async () => {
     directory = await mkdtemp(join(tmpdir(), "webhook-load-"));
-    plane = await MemoryPlane.open({ rendered: folder("../../charts/golden/default.yaml"), directory });
+    plane = await MemoryPlane.open({ directory });
     await plane.installChart("stellar-system");
   });
   after(async () => {
