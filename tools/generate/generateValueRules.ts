@@ -6,7 +6,7 @@ const path = "charts/stellar-peer-discovery/templates/_rules.generated.tpl";
 
 /**
  * A schema of the chart's values. Helm would print a `pattern` in its error, so patterns stand under keywords that Helm
- * ignores, and _typed.tpl checks them.
+ * ignores, and _normalize.tpl checks them.
  */
 export interface ValueSchema {
   readonly $ref?: string;
@@ -22,7 +22,7 @@ export interface ValueSchema {
   readonly "x-refused"?: string;
   /** Follows "must be" in the error. */
   readonly "x-allowed"?: string;
-  /** Which other spellings _typed.tpl accepts. */
+  /** Which other spellings _normalize.tpl accepts. */
   readonly "x-spelling"?: string;
 }
 
@@ -61,7 +61,7 @@ export function generateValueRules(schema: ValueSchema): GeneratedFile {
       `{{- define "spd.${name}" -}}\n${stringify(part, { lineWidth: 0, version: "1.1", aliasDuplicateObjects: false })}{{- end -}}\n`,
   );
   const content = [
-    "{{/* Written by `npm run generate` from values.schema.json and saneAmounts.ts. */}}\n",
+    "{{/* Written by `npm run generate` from values.schema.json and lib/inject/resources/saneAmounts.ts. */}}\n",
     ...parts,
   ].join("");
   return { path, source: "values.schema.json", content };

@@ -1,10 +1,4 @@
-{{/* A quantity (`quantity` in the schema) as a number. */}}
-{{- define "spd.amount" -}}
-{{- $factors := dict "" 1.0 "m" 0.001 "k" 1e3 "M" 1e6 "G" 1e9 "Ki" 1024.0 "Mi" 1048576.0 "Gi" 1073741824.0 -}}
-{{- mulf (regexFind "^[0-9.]+" . | float64) (get $factors (regexFind "[A-Za-z]*$" .)) -}}
-{{- end -}}
-
-{{/* A duration (`duration` in the schema) in seconds. */}}
+{{/* Converts a duration, such as 1m30s, to seconds. */}}
 {{- define "spd.seconds" -}}
 {{- $units := dict "ms" 0.001 "s" 1.0 "m" 60.0 "h" 3600.0 -}}
 {{- $total := 0.0 -}}
@@ -14,7 +8,7 @@
 {{- $total -}}
 {{- end -}}
 
-{{/* Combinations that a schema can't tell. */}}
+{{/* Fails on combinations of values that the schema can't check. deployment.yaml calls it. */}}
 {{- define "spd.check" -}}
 {{- $agent := .Values.agent -}}
 {{- $ports := list (int $agent.coreHttpPort) (int $agent.corePeerPort) (int $agent.healthPort) -}}

@@ -1,4 +1,7 @@
-{{/* All of what the webhook reads but POD_*, name by name. */}}
+{{/*
+The webhook's environment variables, except the three that deployment.yaml takes from the pod.
+Here and in every other template, .Values is already completed and normalized: see zz/complete-values.yaml.
+*/}}
 {{- define "spd.environment" -}}
 {{- $fullname := include "spd.fullname" . -}}
 {{- $agent := .Values.agent -}}
@@ -63,14 +66,15 @@
 {{- end }}
 {{- end -}}
 
-{{/* Who makes the webhook's certificate; nobody where there is no webhook. */}}
+{{/* The source of the webhook's certificate. Empty with `injection: policy`, which needs no certificate. */}}
 {{- define "spd.certificateSource" -}}
 {{- if ne .Values.injection "policy" }}{{ .Values.webhook.tls.source }}{{ end -}}
 {{- end -}}
 
 {{/*
-Whether the kubelet can wait before it ends a container: from 1.30 on by default (KEP-3960). The process then drains for one
-second more: it learns only at the end that it must close the connections that the API server keeps using.
+"true" if the kubelet supports a preStop sleep, which is on by default since Kubernetes 1.30 (KEP-3960).
+The webhook gets SIGTERM only after that sleep. It then drains for one more second, to close the connections that the
+API server still uses.
 */}}
 {{- define "spd.preStopSleep" -}}
 {{- semverCompare ">=1.30-0" .Capabilities.KubeVersion.Version -}}

@@ -1,8 +1,11 @@
-{{/* The service account of webhook and provisioner, as a user name. */}}
+{{/* Shared parts of the admission policies that docs/security.md calls the fence. */}}
+
+{{/* The user name of the service account that the webhook and the provisioner share. */}}
 {{- define "spd.webhookUser" -}}
 system:serviceaccount:{{ include "spd.namespace" . }}:{{ include "spd.serviceAccountName" . }}
 {{- end -}}
 
+{{/* A match condition that limits a policy to that service account. */}}
 {{- define "spd.webhookAlone" -}}
 - name: the-webhook-and-provisioner
   expression: >-
@@ -10,8 +13,9 @@ system:serviceaccount:{{ include "spd.namespace" . }}:{{ include "spd.serviceAcc
 {{- end -}}
 
 {{/*
-Every service account, whatever its token was made of: bound to a pod, to something else or to nothing, kept in a
-Secret, or impersonated. A dict: root; may, the verb with which a caller can do the same harm anyway.
+Match conditions that apply a policy to every service account except the provisioner's. The kind of token does not
+matter, and impersonation counts, too.
+Takes a dict: `root`, and the verb `may`. Accounts with that verb are exempt, because they can do the same harm with it.
 */}}
 {{- define "spd.fencedCallers" -}}
 - name: a-service-account-and-not-the-provisioner
@@ -23,7 +27,7 @@ Secret, or impersonated. A dict: root; may, the verb with which a caller can do 
     !authorizer.requestResource.check('{{ .may }}').allowed()
 {{- end -}}
 
-{{/* The caller as a holderIdentity: NAMESPACE/POD/UID, all from its token. Empty: the token names no pod. */}}
+{{/* Defines `caller` as NAMESPACE/POD/UID, the form of the Lease's holderIdentity. It is empty if the token names no pod. */}}
 {{- define "spd.callerVariables" -}}
 - name: pod
   expression: >-
@@ -39,13 +43,17 @@ Secret, or impersonated. A dict: root; may, the verb with which a caller can do 
     request.userInfo.username.split(':')[2] + '/' + variables.pod + '/' + variables.podUid
 {{- end -}}
 
+{{/* A validation that refuses tokens that are not bound to a pod. */}}
 {{- define "spd.callerNamesPod" -}}
 - expression: variables.caller != ''
   messageExpression: >-
     'the token of ' + request.userInfo.username + ' names no pod; agents write here with the token of their own pod'
 {{- end -}}
 
-{{/* The garbage collector follows owners, and finalizers keep what is deleted: agents leave all of it as it is. */}}
+{{/*
+Opens a CEL list of the protected metadata fields that a request changes. The caller adds its own fields and closes it.
+A false owner would make the garbage collector delete the object, and a finalizer would block its deletion.
+*/}}
 {{- define "spd.fixedMetadata" -}}
 [
 object.metadata.?labels.orValue({}) == oldObject.metadata.?labels.orValue({}) ? '' : 'labels',
@@ -55,8 +63,9 @@ object.metadata.?generateName.orValue('') == oldObject.metadata.?generateName.or
 {{- end -}}
 
 {{/*
-Characters of managedFields, about as JSON has them: who writes an object may invent fields there, which stay. Of what
-nests deeper than any field of a Lease or a ConfigMap, each counts as a thousand.
+Estimates the size of managedFields as JSON, in characters. A client can add made-up entries there, and the API server
+stores them, so an agent could grow an object until no other write fits.
+The estimate reads three levels, enough for a Lease or a ConfigMap. Each field on the fourth counts as 1,000 characters.
 */}}
 {{- define "spd.managedFieldsSize" -}}
 - name: managedFieldsSize
@@ -67,14 +76,18 @@ nests deeper than any field of a Lease or a ConfigMap, each counts as a thousand
     ).sum()).sum()).sum()).sum()
 {{- end -}}
 
-{{/* The provisioner brings back what is above: highestEpoch.ts holds the same number. */}}
+{{/*
+The highest epoch that the policies accept. The provisioner resets an epoch that reaches it.
+Keep it equal to epochLimits.highest in webhook/provision/plan/list/epochs.ts.
+*/}}
 {{- define "spd.highestEpoch" -}}
 1000000000
 {{- end -}}
 
 {{/*
-Of objects that stay when the release goes or drops them. Argo CD prunes what only Helm is told to keep (argo-cd issue
-17819). Without compare-options it would count them as out of sync, and try to heal that again and again.
+Annotations that keep an object when the release is uninstalled or no longer renders it.
+Argo CD prunes it in spite of Helm's annotation (argo-cd issue 17819), so it needs its own. Without compare-options,
+Argo CD would report the kept object as out of sync, and retry the sync forever.
 */}}
 {{- define "spd.keptAnnotations" -}}
 helm.sh/resource-policy: keep

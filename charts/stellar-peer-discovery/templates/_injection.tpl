@@ -1,4 +1,4 @@
-{{- /* What both policies look at. */}}
+{{- /* The pods, the parameter and the variables that the mutating policy and its warning policy share. */}}
 {{- define "spd.injectionMatches" -}}
 paramKind:
   apiVersion: v1

@@ -1,11 +1,13 @@
-{{/* The page on which each alert has its section, as it was when this version was released. Only a release knows its URL. */}}
+{{/* The page with a section for each alert. A released chart links to its own version of it; otherwise this is a path. */}}
 {{- define "spd.runbook" -}}
 {{ with .Chart.Home }}{{ . }}/blob/v{{ $.Chart.AppVersion }}/{{ end }}docs/troubleshooting.md
 {{- end -}}
 
 {{/*
-With fewer seconds left, the webhook's certificate should have been renewed. The webhook does that months before the
-end, cert-manager when a third of the duration is left (renewBefore of a Certificate), which may be less than a day.
+The alert fires when the webhook's certificate has fewer than this many seconds left:
+- own: 14 days. The webhook renews it months before it expires.
+- cert-manager: a day, or a quarter of the duration if that is less. cert-manager renews it when a third is left.
+- secret: a day.
 */}}
 {{- define "spd.renewalOverdue" -}}
 {{- $source := include "spd.certificateSource" . -}}
@@ -16,7 +18,7 @@ end, cert-manager when a third of the duration is left (renewBefore of a Certifi
 {{- $seconds -}}
 {{- end -}}
 
-{{/* How a monitor's endpoint is scraped, from its values. */}}
+{{/* The scrape settings of one endpoint. Takes the values of a monitor. */}}
 {{- define "spd.scraping" -}}
 interval: {{ .interval }}
 {{- with .scrapeTimeout }}
@@ -32,9 +34,10 @@ metricRelabelings:
 {{- end -}}
 
 {{/*
-What is kept of a pod that bears the agents' label: metrics of this installation's agents only, as any pod can bear it,
-and another installation may scrape its own. Agents of commit 0eaf7cd name no installation, so they count as this one's.
-The label `cluster` is Prometheus's to give: spd.targetCluster remembers the target's own, which a pod can't show.
+Metric relabelings that keep only the metrics of this installation's agents. Any pod can carry the agents' label, and
+so do the agents of other installations. Agents of the first release (commit 0eaf7cd) report no installation, and count as
+this one's.
+A pod must not choose its own `cluster` label, so the last two rules restore the one that spd.targetCluster saved.
 */}}
 {{- define "spd.agentMetrics" -}}
 - sourceLabels: [__name__]
@@ -57,7 +60,7 @@ The label `cluster` is Prometheus's to give: spd.targetCluster remembers the tar
   regex: target_cluster
 {{- end -}}
 
-{{/* The last relabeling of agents' targets. */}}
+{{/* The last relabeling of an agent's target. Saves its `cluster` label; the `=` keeps an empty one from being dropped. */}}
 {{- define "spd.targetCluster" -}}
 - sourceLabels: [cluster]
   action: replace
@@ -66,8 +69,8 @@ The label `cluster` is Prometheus's to give: spd.targetCluster remembers the tar
 {{- end -}}
 
 {{/*
-Selects series of this installation's webhook, not what a pod elsewhere shows as such. With honorLabels, `namespace` may
-be the one that a series is about.
+A PromQL selector for this installation's webhook. It checks `namespace`, so that a pod elsewhere can't pose as the
+webhook. With honorLabels it can't check that, because the label may then name the namespace that a series describes.
 */}}
 {{- define "spd.ofWebhook" -}}
 {{- $namespace := include "spd.namespace" . -}}

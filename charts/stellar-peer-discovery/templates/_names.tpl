@@ -2,12 +2,12 @@
 {{- default .Chart.Name .Values.nameOverride | trunc 63 | trimSuffix "-" -}}
 {{- end -}}
 
-{{/* Where the release's objects are. */}}
+{{/* The namespace of the release's objects. */}}
 {{- define "spd.namespace" -}}
 {{- default .Release.Namespace .Values.namespaceOverride -}}
 {{- end -}}
 
-{{/* Short enough for the longest suffix, "-agent-events", within 63 characters. */}}
+{{/* At most 50 characters, so that a name with the longest suffix, "-agent-events", fits in 63. */}}
 {{- define "spd.fullname" -}}
 {{- $name := include "spd.name" . -}}
 {{- if .Values.fullnameOverride -}}
@@ -38,7 +38,10 @@ app.kubernetes.io/component: webhook
 {{- toYaml (merge $own .Values.commonLabels) -}}
 {{- end -}}
 
-{{/* A list: the root, and the object's own annotations if it has any. Begins a line of its own under `metadata`. */}}
+{{/*
+The `annotations` field of an object's metadata, on a new line and indented; nothing if there are no annotations.
+Takes a list: the root context, then optionally the object's own annotations, which override commonAnnotations.
+*/}}
 {{- define "spd.annotations" -}}
 {{- $all := dict -}}
 {{- range append (rest .) (first .).Values.commonAnnotations | reverse -}}
@@ -49,14 +52,15 @@ app.kubernetes.io/component: webhook
 {{- end -}}
 {{- end -}}
 
-{{/* A map as the value of an environment variable: JSON without `$`, which the kubelet expands. */}}
+{{/* A map as JSON for an environment variable. Escapes `$`, because the kubelet expands $(NAME). */}}
 {{- define "spd.jsonVariable" -}}
 {{- default (dict) . | toJson | replace "$" "\\u0024" -}}
 {{- end -}}
 
 {{/*
-A dict: root, program (agent or webhook) and image (registry, repository, tag, digest). What is not given is the release's. It
-stands in Chart.yaml, not in the values: with --reuse-values the new chart would get the old images.
+The full name of an image. Takes a dict: `root`, `program` (agent or webhook) and `image` (registry, repository, tag, digest).
+A released chart has its default registry and digests in an annotation of Chart.yaml. They are not in the values, because
+`helm upgrade --reuse-values` would then run the old images with the new chart.
 */}}
 {{- define "spd.image" -}}
 {{- $program := .program -}}
@@ -88,7 +92,7 @@ stands in Chart.yaml, not in the values: with --reuse-values the new chart would
 {{- end -}}
 {{- end -}}
 
-{{/* The chart's own and the global ones, which may be names alone. */}}
+{{/* The imagePullSecrets field, from the global list and the chart's own. A global entry may be a plain name. */}}
 {{- define "spd.imagePullSecrets" -}}
 {{- $secrets := list -}}
 {{- range concat .Values.global.imagePullSecrets .Values.imagePullSecrets -}}
@@ -100,6 +104,7 @@ imagePullSecrets:
 {{- end -}}
 {{- end -}}
 
+{{/* The API server's ports for the agents' NetworkPolicy, separated by commas. Empty if that policy is off. */}}
 {{- define "spd.apiPorts" -}}
 {{- if .Values.provisioner.networkPolicy.enabled -}}
 {{- $ports := list -}}
@@ -110,7 +115,7 @@ imagePullSecrets:
 {{- end -}}
 {{- end -}}
 
-{{/* The ConfigMap with the static peers. Agents derive the same name from PEERS_CONFIGMAP (staticPeersName). */}}
+{{/* The name of the static peers' ConfigMap. Agents derive the same name in lib/contract/settings/staticPeers.ts. */}}
 {{- define "spd.staticPeersName" -}}
 {{- .Values.peers.configMap | trunc 246 | trimSuffix "." }}-static
 {{- end -}}

@@ -1,4 +1,4 @@
-{{/* Written by `npm run generate` from values.schema.json and saneAmounts.ts. */}}
+{{/* Written by `npm run generate` from values.schema.json and lib/inject/resources/saneAmounts.ts. */}}
 {{- define "spd.rules" -}}
 fields:
   nameOverride:

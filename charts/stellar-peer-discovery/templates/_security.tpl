@@ -1,6 +1,7 @@
 {{/*
-A pod's or container's securityContext from the values. OpenShift assigns users and groups from each namespace's range and
-refuses others: there the chart's own numbers are left out. Others are the user's, and stay. A dict: root and context.
+The securityContext field of a pod or a container. Takes a dict: `root`, and `context` from the values.
+OpenShift assigns user and group IDs from the namespace's range, and refuses other IDs. On OpenShift this therefore omits
+the chart's default ID, 65532. It keeps any other ID, because the user chose it.
 */}}
 {{- define "spd.securityContext" -}}
 {{- $context := deepCopy (default (dict) .context) -}}

@@ -1,7 +1,7 @@
 {{/*
-Which namespaces are this installation's: the label, and what the values ask for besides. The last two expressions of the
-chart's own are those that AKS's admissions enforcer adds to each webhook that lacks them; with them here it leaves the
-configuration alone, and no upgrade meets it as another owner of the selector (Azure/AKS issues 1771 and 4002).
+Selects this installation's namespaces: those that have the injection label and match the selectors in the values.
+AKS's admissions enforcer adds the expressions for `control-plane` and `managedby` to every webhook that lacks them.
+It would then own the selector, and the next upgrade would conflict with it (Azure/AKS issues 1771 and 4002).
 */}}
 {{- define "spd.namespaceSelector" -}}
 {{- $given := .Values.webhook.namespaceSelector -}}
@@ -22,7 +22,7 @@ matchExpressions:
   {{- end }}
 {{- end -}}
 
-{{/* A LabelSelector in the notation of queries, keys of matchLabels sorted. */}}
+{{/* Converts a LabelSelector to text, such as `a=b,c in (d,e)`. The keys of matchLabels are sorted. */}}
 {{- define "spd.selectorText" -}}
 {{- $terms := list -}}
 {{- range $key, $value := .matchLabels -}}

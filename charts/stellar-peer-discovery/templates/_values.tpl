@@ -1,6 +1,10 @@
 {{/*
-`helm upgrade --reuse-values` brings the values of the chart before, without those that are new here. They get their defaults.
-Of podSecurityContext and securityContext null is a choice, and looks the same; charts that had both had hostNetwork.
+Adds the default of each missing value to .Values. This is step 1 of zz/complete-values.yaml.
+`helm upgrade --reuse-values` passes the previous chart's values, which lack every value that was added since.
+
+podSecurityContext and securityContext are special. A user turns them off with null, and Helm then removes the key, so
+they look missing, too. hostNetwork tells the two cases apart, because one release added all three: if the values have it, a
+missing security context was turned off, and stays off.
 */}}
 {{- define "spd.completeValues" -}}
 {{- $defaults := include "spd.defaults" . | fromYaml -}}
@@ -10,7 +14,10 @@ Of podSecurityContext and securityContext null is a choice, and looks the same; 
 {{- include "spd.fill" (dict "values" .Values "defaults" $defaults) -}}
 {{- end -}}
 
-{{/* Of these groups each name may be taken away by null. */}}
+{{/*
+Copies missing keys from `defaults` to `values`, recursively. It does not descend into the four maps named below, because a
+user may remove a single key of those with null.
+*/}}
 {{- define "spd.fill" -}}
 {{- $values := .values -}}
 {{- range $name, $default := .defaults -}}

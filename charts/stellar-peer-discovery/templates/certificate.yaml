@@ -3,7 +3,7 @@
 {{- $fullname := include "spd.fullname" $ -}}
 {{- $issuer := .issuerRef }}
 {{- if empty $issuer.name }}
-# No issuer was named: a CA for this webhook alone, signed by itself.
+# The values name no issuer, so the chart creates a self-signed CA for this webhook only.
 apiVersion: cert-manager.io/v1
 kind: Issuer
 metadata:
@@ -29,11 +29,11 @@ spec:
   isCA: true
   commonName: {{ printf "%s CA" $fullname | trunc 64 }}
   secretName: {{ $fullname }}-issuer
-  # Ten years. It is renewed after two thirds, and API servers trust the one that was there when the webhook's certificate
-  # was issued: what is left then must outlast any webhook.certManager.duration.
+  # Ten years. API servers trust the CA certificate that was current when the webhook's certificate was issued. cert-manager
+  # renews the CA when a third of its time is left, so that third must be longer than any webhook.certManager.duration.
   duration: 87600h
-  # The same key for good: what the certificate before signed is trusted by the next one, too, so that no call fails while
-  # the kubelet and the cainjector bring both to where they are used.
+  # The CA keeps its key, so its old and new certificates verify the same signatures. No call fails after a renewal, whether
+  # the kubelet updates the webhook's files first or the cainjector updates the caBundle first.
   privateKey:
     algorithm: ECDSA
     size: 256

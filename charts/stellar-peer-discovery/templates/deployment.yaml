@@ -1,7 +1,7 @@
 {{- include "spd.check" . -}}
 {{- $fullname := include "spd.fullname" . -}}
 {{- $labels := include "spd.labels" . | fromYaml -}}
-{{- /* The chart knows the version of its own image alone: one that the values name may stay in an upgrade. */ -}}
+{{- /* Omit the version label if the values pin another image: the chart does not know that image's version. */ -}}
 {{- if or .Values.image.digest (ne (default .Chart.AppVersion .Values.image.tag) .Chart.AppVersion) -}}
 {{- $labels = omit $labels "app.kubernetes.io/version" -}}
 {{- end -}}
@@ -21,13 +21,13 @@ spec:
     {{- if .Values.deploymentStrategy }}
     {{- toYaml .Values.deploymentStrategy | nindent 4 }}
     {{- else if .Values.hostNetwork }}
-    # Two can't share a node's ports: one goes before another comes.
+    # Two replicas can't share a node's ports, so stop an old one before starting a new one.
     type: RollingUpdate
     rollingUpdate:
       maxUnavailable: 1
       maxSurge: 0
     {{- else }}
-    # A replica is there before another goes.
+    # Start a new replica before stopping an old one.
     type: RollingUpdate
     rollingUpdate:
       maxUnavailable: 0
@@ -39,7 +39,7 @@ spec:
   template:
     metadata:
       labels:
-        {{- /* The API server is in no mesh, whose proxies would refuse its calls where mTLS is strict. */}}
+        {{- /* Keep the webhook out of service meshes. With strict mTLS, a proxy would refuse the API server's calls. */}}
         {{- $outside := dict "sidecar.istio.io/inject" "false" "istio.io/dataplane-mode" "none" "kuma.io/sidecar-injection" "disabled" }}
         {{- toYaml (merge (include "spd.selectorLabels" . | fromYaml) (dict "peer-discovery.stellar.org/webhook" "true") .Values.podLabels .Values.commonLabels $outside) | nindent 8 }}
       {{- with merge (dict) .Values.podAnnotations .Values.commonAnnotations }}
@@ -50,7 +50,7 @@ spec:
       serviceAccountName: {{ include "spd.serviceAccountName" . }}
       automountServiceAccountToken: true
       enableServiceLinks: false
-      # The drain delay, then what is being answered.
+      # Covers the drain delay, at most 25 s, and the requests that are still in flight after it.
       terminationGracePeriodSeconds: 30
       {{- with include "spd.imagePullSecrets" . }}
       {{- . | nindent 6 }}
@@ -98,7 +98,7 @@ spec:
               containerPort: {{ .Values.webhook.healthPort }}
               protocol: TCP
           {{- if eq (include "spd.preStopSleep" .) "true" }}
-          # Before the process is told to end: the API server stops calling it meanwhile. No shell is needed.
+          # Delays SIGTERM, so that the API server has time to stop calling this replica. It needs no shell in the image.
           lifecycle:
             preStop:
               sleep:
@@ -142,7 +142,7 @@ spec:
         - name: certificate
           secret:
             secretName: {{ ternary .Values.webhook.tls.secret.name (printf "%s-tls" $fullname) (eq .Values.webhook.tls.source "secret") }}
-            # The webhook starts without it and says what it waits for.
+            # If the Secret is missing, the webhook still starts, and logs what it is waiting for.
             optional: true
         {{- end }}
         {{- with .Values.extraVolumes }}

@@ -1,10 +1,15 @@
-{{- /* Served and on from 1.30. By version, so that `helm template` and `helm install` give the same. */}}
+{{- /*
+Kubernetes serves ValidatingAdmissionPolicies by default since 1.30. This checks the version and not the server's list of
+APIs, which `helm template` can't see, so that `helm template` and `helm install` render the same objects.
+*/}}
 {{- if and .Values.fencing.enabled (semverCompare ">=1.30.0-0" .Capabilities.KubeVersion.Version) }}
 {{- $fullname := include "spd.fullname" . }}
 {{- $byDeletion := dict "root" . "may" "delete" }}
 {{- $ours := list "epoch" "holder" "revision" "hash" }}
-# The leader writes the list, and nobody else; a candidate can neither speak for another nor jump ahead. Both policies bind
-# every service account but the provisioner's and those that may delete the object anyway. People stay free.
+# RBAC lets every agent write the peer list. This policy allows only the agent that holds the Lease, and only with the
+# current epoch, which is the Lease's leaseTransitions. It stops a former leader from overwriting a newer list.
+# It applies to all service accounts, except the provisioner's and those that may delete the list anyway. It does not
+# apply to other users, so an administrator can still edit the list.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -47,7 +52,7 @@ spec:
         variables.epochText.matches('^(0|[1-9][0-9]{0,9})$') ? int(variables.epochText) : -1
     - name: storedEpochText
       expression: variables.storedAnnotations[?'peer-discovery.stellar.org/epoch'].orValue('')
-    # A stored epoch that is none, or one that no leader can reach, must not keep the leader from repairing it.
+    # A stored epoch that is malformed or too high counts as -1, so that the leader can overwrite it.
     - name: storedEpoch
       expression: >-
         variables.storedEpochText.matches('^[0-9]{1,10}$') &&
@@ -81,7 +86,7 @@ spec:
     - expression: variables.epoch >= variables.storedEpoch
       messageExpression: >-
         'epoch ' + variables.epochText + ' is behind the stored ' + variables.storedEpochText
-    # Beyond this no leader could follow for long: leaseTransitions is an int32.
+    # leaseTransitions is an int32. An epoch near its maximum would soon lock out every new leader.
     - expression: variables.epoch <= {{ include "spd.highestEpoch" . }}
       messageExpression: >-
         'epoch ' + variables.epochText + ' is above {{ include "spd.highestEpoch" . }}; the provisioner brings it back'
@@ -109,7 +114,7 @@ spec:
     - expression: size(variables.changed) == 0
       messageExpression: >-
         'an agent may not change ' + variables.changed.join(', ') + ' of the list'
-    # With the 1 MiB of a full list, this still fits into a request to etcd. The longest names of networks need 320,000.
+    # A full list of 1 MiB plus this much still fits in one etcd request. A list with the longest network names needs 320,000.
     - expression: variables.managedFieldsSize <= 400000
       messageExpression: >-
         'managedFields of the list would have ' + string(variables.managedFieldsSize) + ' characters, 400000 are allowed'
@@ -139,6 +144,8 @@ spec:
       matchLabels:
         kubernetes.io/metadata.name: {{ include "spd.namespace" . }}
 ---
+# An agent may take, renew or release the Lease only in its own name, and can't skip epochs. As with the list, the policy
+# exempts the provisioner, accounts that may delete the Lease, and users that are not service accounts.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -173,11 +180,11 @@ spec:
     - name: transitionsAfter
       expression: >-
         has(object.spec) && has(object.spec.leaseTransitions) ? int(object.spec.leaseTransitions) : 0
-    # A release leaves the epoch as it is; the next holder raises it.
+    # A new holder raises the epoch by one. Renewing or releasing the Lease keeps it.
     - name: expected
       expression: >-
         variables.transitionsBefore + (variables.after == '' || variables.after == variables.before ? 0 : 1)
-    # By strategy and preferredHolder the server's own election would take part in this one.
+    # Setting strategy or preferredHolder would bring Kubernetes' coordinated leader election into this election.
     - name: changed
       expression: >-
         {{- include "spd.fixedMetadata" . | nindent 8 }}
@@ -203,11 +210,11 @@ spec:
     - expression: size(variables.changed) == 0
       messageExpression: >-
         'an agent may not change ' + variables.changed.join(', ') + ' of the lease'
-    # Every candidate is sent each renewal.
+    # Keep the Lease small: the API server sends each renewal to every candidate.
     - expression: variables.managedFieldsSize <= 4096
       messageExpression: >-
         'managedFields of the lease would have ' + string(variables.managedFieldsSize) + ' characters, 4096 are allowed'
-    # A Lease held for a day would lock everybody out for a day.
+    # Other agents wait this long for a dead leader, so a long duration would lock them out.
     - expression: >-
         has(object.spec) && has(object.spec.leaseDurationSeconds) && object.spec.leaseDurationSeconds <= 60
       message: leaseDurationSeconds must be at most 60
@@ -228,8 +235,8 @@ spec:
       matchLabels:
         kubernetes.io/metadata.name: {{ include "spd.namespace" . }}
 ---
-# An agent may write Events about its own pod only. Agents can only create Events, and only in their own namespace. So
-# this leaves out clients that can change them, or that are of another namespace, such as controllers.
+# An agent may create Events only about its own pod. The policy recognizes agents by their rights: they are service accounts
+# of the Event's namespace that may not patch Events. Controllers usually may, or run elsewhere, and are then exempt.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -279,11 +286,12 @@ spec:
     namespaceSelector:
       {{- include "spd.namespaceSelector" . | nindent 6 }}
 ---
-{{- /* By release and its namespace, as Helm records owners: so another release never meets this name, and the same one
-finds its own. */}}
+{{- /* Helm identifies an object's owner by release and namespace. With both in the name, a reinstallation adopts this
+object, and no other release collides with it. */}}
 {{- $kept := printf "stellar-peers-lease-watch.%s.%s" .Release.Namespace .Release.Name }}
-# Stays when the release goes. Once no binding names a Lease as its parameter, kube-apiserver stops watching Leases for
-# good, and a fence put up later sees them as they were then (kubernetes/kubernetes issue 130887). This one matches nothing.
+# This policy matches no request, and stays after `helm uninstall`. It works around kubernetes/kubernetes issue 130887:
+# when the last binding with a Lease as its parameter is deleted, kube-apiserver stops watching Leases until it restarts.
+# After a reinstallation, the list's policy would then see a stale Lease and refuse every leader.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:

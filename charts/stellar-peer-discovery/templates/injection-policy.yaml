@@ -1,7 +1,7 @@
 {{- if ne .Values.injection "webhook" }}
 {{- $fullname := include "spd.fullname" . }}
 {{- $keys := include "spd.injectionKeys" . | fromYamlArray }}
-# What the policy injects. Its keys are the webhook's environment variables; what is missing has the webhook's default.
+# The settings of the injection policy. The keys are named like the webhook's environment variables, and have the same defaults.
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -29,7 +29,7 @@ metadata:
   {{- include "spd.annotations" (list $) }}
 spec:
   failurePolicy: {{ .Values.webhook.failurePolicy }}
-  # Another policy or webhook may add containers after this one.
+  # Run again if a later policy or webhook changes the pod, because it may add containers.
   reinvocationPolicy: IfNeeded
   {{- include "spd.injectionMatches" . | nindent 2 }}
   {{- include "spd.injectionMutations" . | nindent 2 }}
@@ -49,7 +49,7 @@ spec:
     namespace: {{ include "spd.namespace" . }}
     parameterNotFoundAction: Deny
 ---
-# A mutation can't warn: this one says why a pod got no agent, and denies nothing.
+# A mutating policy can't return warnings, so this policy does, for example when a pod gets no agent. It denies nothing.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -80,7 +80,8 @@ spec:
     parameterNotFoundAction: Deny
 {{- if .Values.fencing.enabled }}
 ---
-# Of the parameter the provisioner writes LimitRanges and quotas, under keys with a dot; all else is the chart's.
+# The provisioner stores LimitRanges and quotas in the settings ConfigMap, under keys that contain a dot. This policy stops
+# it from changing any other key, such as the agent's image.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -135,8 +136,9 @@ spec:
 {{- $kept := printf "stellar-peers-parameter-watch.%s.%s" .Release.Namespace .Release.Name }}
 {{- range $kind := list "Mutating" "Validating" }}
 ---
-# Stays when the release goes, as stellar-peers-lease-watch does, and for the same reason: once no such binding names a
-# ConfigMap as its parameter, kube-apiserver never sees a change of one again. This one matches nothing.
+# This policy matches no request, and stays after `helm uninstall`. It works around kubernetes/kubernetes issue 130887:
+# when the last binding of this kind with a ConfigMap as its parameter is deleted, kube-apiserver stops watching ConfigMaps
+# for such policies until it restarts. After a reinstallation, the injection policy would then see stale settings.
 apiVersion: admissionregistration.k8s.io/v1
 kind: {{ $kind }}AdmissionPolicy
 metadata:

@@ -1,7 +1,7 @@
 {{- $fullname := include "spd.fullname" . }}
 {{- range .Values.provisioner.linkedClusters }}
 ---
-# Headless and without a selector: the provisioner writes its EndpointSlices, which are deleted with it.
+# Stands for a linked cluster. It has no selector: the provisioner writes its EndpointSlices, which are deleted with it.
 apiVersion: v1
 kind: Service
 metadata:
@@ -21,7 +21,9 @@ spec:
 {{- end }}
 {{- if and .Values.fencing.enabled (semverCompare ">=1.30.0-0" .Capabilities.KubeVersion.Version) }}
 ---
-# Agents trust this label beside the list: of all controllers, only the provisioner may write it, and no other slices.
+# Agents treat EndpointSlices in this namespace with the label peer-discovery.stellar.org/cluster as validators of a linked
+# cluster. This policy stops other service accounts and kube-controller-manager from writing such slices. It also stops
+# the provisioner from writing any other slice here.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -59,7 +61,7 @@ spec:
       expression: >-
         request.userInfo.username == '{{ include "spd.webhookUser" . }}'
   validations:
-    # Kubernetes deletes them with their Service.
+    # Deletion is allowed, because the garbage collector deletes the slices with their Service.
     - expression: >-
         variables.byProvisioner || request.operation == 'DELETE' || variables.cluster + variables.before == ''
       message: only the provisioner may write EndpointSlices of linked clusters

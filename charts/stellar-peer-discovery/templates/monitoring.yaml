@@ -1,5 +1,5 @@
 {{- $fullname := include "spd.fullname" . -}}
-{{- /* There is a Service where there is a webhook. */}}
+{{- /* With `injection: policy` there is no Service, so a PodMonitor replaces the ServiceMonitor. */}}
 {{- $serves := ne .Values.injection "policy" }}
 {{- with .Values.monitoring.serviceMonitor }}
 {{- if .enabled }}
@@ -46,7 +46,7 @@ spec:
   selector:
     matchLabels:
       peer-discovery.stellar.org/injected: "true"
-  # Several times what an agent has: any pod can bear that label.
+  # Any pod can carry that label, so limit each scrape. An agent stays far below these limits.
   sampleLimit: 1000
   labelLimit: 64
   labelNameLengthLimit: 256
@@ -60,8 +60,8 @@ spec:
         {{- toYaml . | nindent 8 }}
         {{- end }}
         {{- include "spd.targetCluster" . | nindent 8 }}
-    # In pods on their node's network the agent declares no port, which would be one of the node's: Prometheus shows such a
-    # container once, by its pod's address alone.
+    # For pods with hostNetwork. There the agent declares no port, because that would reserve it on the node. Prometheus
+    # discovers such a container with the pod's address and no port, so these rules add the port.
     - path: /metrics
       {{- $scraping | nindent 6 }}
       relabelings:
@@ -106,11 +106,12 @@ metadata:
 spec:
   groups:
     - name: {{ $fullname }}
-      # Any pod can show series as an agent's. Alerts keep its target's labels, and of its own only known values.
+      # Any pod can export series that look like an agent's. So alerts keep the target's labels, and other labels only if
+      # their values are known.
       # The annotation `runbook` is deprecated: use `runbook_url`.
       rules:
         - alert: StellarPeerWebhookAbsent
-          # Also where one Prometheus scrapes several clusters, and one of them has agents alone.
+          # The first part covers a Prometheus that scrapes several clusters, of which one has agents but no webhook.
           expr: >-
             (count by (cluster) (stellar_peer_agent_build_info{installation="{{ include "spd.namespace" $ }}"}) unless
             count by (cluster) (stellar_peer_webhook_build_info{{ include "spd.ofWebhook" $ }})) or
@@ -207,7 +208,8 @@ spec:
               rights are missing: look for RoleBindings and ClusterRoleBindings of its namespace, and at the provisioner's
               log. Otherwise a NetworkPolicy may cut it off from the API server.
         - alert: StellarPeerPublishingWithheld
-          # Leaders that see only a part, or can't read the list, take turns. Only agents of commit 0eaf7cd say too-large.
+          # A leader that sees only some validators, or can't read the list, hands over to the next agent. max_over_time
+          # bridges those handovers. Only agents of the first release (commit 0eaf7cd) report too-large.
           expr: >-
             max by (cluster, reason) (max_over_time(stellar_peer_agent_publish_withholding{installation="{{ include "spd.namespace" $ }}",
             reason=~"shrinking|epoch-behind|other-writer|no-picture|confined|no-configmap|too-large"}[5m])) > 0
@@ -259,7 +261,7 @@ spec:
               They were made while the webhook was away, or before their namespace was labelled. Each has an Event
               AgentMissing: run `kubectl stellar-peers rollout --restart`, or set provisioner.remediation to evict.
         - alert: StellarPeerValidatorNotListed
-          # A validator with only a hostname is never listed, and agents dial it all the same.
+          # Ignores validators that have only a hostname. They are never listed, but agents still dial them.
           expr: >-
             sum by (cluster, exported_namespace, namespace) (stellar_peer_webhook_pods_not_listed{{ include "spd.ofWebhook" $ }}) > 0 unless on (cluster)
             sum by (cluster) (stellar_peer_webhook_pods_not_listed{{ include "spd.ofWebhook" $ }}) <=
@@ -351,8 +353,8 @@ spec:
               Those peers are down, a NetworkPolicy keeps Core's peer port closed between them, or Core has no free slot
               for them. `/status` of the agent names them and how often they were tried; Core itself runs on.
         - alert: StellarPeerNetworkStopped
-          # Agents before 0.4.0 show only whether their Core is healthy. It fires for each namespace, because a pod can
-          # report any number of networks.
+          # Agents before 0.4.0 don't export core_stalled, so a healthy Core also shows that a network runs. The alert fires
+          # per namespace and not per network, because a pod can report any number of networks.
           expr: >-
             count by (cluster, namespace) (stellar_peer_agent_core_stalled{installation="{{ include "spd.namespace" $ }}"} == 1
             unless on (cluster, network) (stellar_peer_agent_core_stalled{installation="{{ include "spd.namespace" $ }}"} == 0
@@ -416,7 +418,8 @@ spec:
               Its log line with event list.rejected says why. It keeps the last good one, for when it can't see the API.
               Something else writes ConfigMap {{ $.Values.peers.configMap }} of its namespace: `kubectl -n {{ "{{ $labels.namespace }}" }} get configmap
               {{ $.Values.peers.configMap }} -o yaml --show-managed-fields` names it.
-        # Deprecated: StellarPeerListRejected for agents of commit 0eaf7cd. Later agents show both metrics, and page once.
+        # Deprecated. This is StellarPeerListRejected for agents of the first release (commit 0eaf7cd). Later agents export
+        # both metrics, and `unless` keeps them from firing both alerts.
         - alert: StellarPeerDocumentRejected
           expr: >-
             max by (cluster, namespace, pod) (max_over_time(stellar_peer_agent_document_refused{installation="{{ include "spd.namespace" $ }}"}[5m])) > 0

@@ -1,7 +1,7 @@
 {{- if ne .Values.injection "policy" }}
 {{- if eq .Values.webhook.tls.source "own" }}
-# The webhook itself writes clientConfig.caBundle, by server-side apply under a name of its own: it stands in no file, so
-# that no upgrade and no GitOps tool takes it away.
+# The webhook sets clientConfig.caBundle itself, by server-side apply with its own field manager. The chart omits the field,
+# so that neither an upgrade nor a GitOps tool overwrites it.
 {{- end }}
 apiVersion: admissionregistration.k8s.io/v1
 kind: MutatingWebhookConfiguration
@@ -31,7 +31,7 @@ webhooks:
     sideEffects: None
     failurePolicy: {{ .Values.webhook.failurePolicy }}
     timeoutSeconds: {{ .Values.webhook.timeoutSeconds }}
-    # Another webhook may add containers after this one.
+    # Run again if a later webhook changes the pod, because it may add containers.
     reinvocationPolicy: IfNeeded
     matchPolicy: Equivalent
     rules:
@@ -44,7 +44,7 @@ webhooks:
       {{- include "spd.namespaceSelector" . | nindent 6 }}
     objectSelector:
       {{- toYaml .Values.webhook.objectSelector | nindent 6 }}
-    # Pods that are none of ours never reach the webhook.
+    # The API server calls the webhook only for pods that may need an agent.
     matchConditions:
       - name: not-disabled
         expression: >-

@@ -1,5 +1,5 @@
 {{- if .Values.networkPolicy.enabled }}
-# The API server calls from the nodes' network, which a policy can't name: the ports are limited, not who calls.
+# Limits the ports, but not the clients: the API server calls from the node network, whose addresses the chart doesn't know.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -12,11 +12,11 @@ metadata:
 spec:
   podSelector:
     matchLabels:
-      # Those of `helm test`, too.
+      # Without the component label, this also selects the pod of `helm test`.
       app.kubernetes.io/name: {{ include "spd.name" . }}
       app.kubernetes.io/instance: {{ .Release.Name }}
   policyTypes: [Ingress, Egress]
-  # Policies add up: where another one closes the namespace, as that of the operator's chart does, this opens it.
+  # Allow all egress. Policies are additive, so this holds even if another one, such as the operator chart's, denies it.
   egress: [{}]
   ingress:
     - ports:
@@ -26,7 +26,7 @@ spec:
         {{- end }}
         - port: {{ .Values.webhook.healthPort }}
           protocol: TCP
-        # Istio's ambient mesh brings all traffic here.
+        # Istio's ambient mode tunnels mesh traffic to this port.
         - port: 15008
           protocol: TCP
 {{- end }}

@@ -1,6 +1,6 @@
+{{- /* `npm run generate` copies the comment above each rule, here and in the other roles, to docs/security.md. */ -}}
 {{- $fullname := include "spd.fullname" . -}}
-# What agents may do. Nobody has these roles by installation: the provisioner binds them to the service accounts of
-# injected pods, and to no others.
+# The agents' roles. The chart does not bind them. The provisioner does, and only to the service accounts of injected pods.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -14,7 +14,7 @@ rules:
   - apiGroups: [stellar.org]
     resources: [stellarnodes]
     verbs: [get, list, watch]
-  # Read their addresses. Unlike pods, slices hold no secrets.
+  # Read validators' addresses. Unlike pods, slices hold no secrets.
   - apiGroups: [discovery.k8s.io]
     resources: [endpointslices]
     verbs: [get, list, watch]
@@ -24,11 +24,11 @@ rules:
     verbs: [list, watch]
   # See which namespaces are enabled.
   - apiGroups: [""]
-    # Also with agent.discovery.namespaces all: pods injected earlier still watch them.
+    # Needed even with agent.discovery.namespaces all, because agents that were injected before that change still watch them.
     resources: [namespaces]
     verbs: [list, watch]
 ---
-# Bound in each enabled namespace.
+# The provisioner binds this role in each enabled namespace.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -38,14 +38,14 @@ metadata:
     app.kubernetes.io/component: agent
   {{- include "spd.annotations" (list $) }}
 rules:
-  # Report on its own pod.
+  # Record Events about the agent's own pod.
   - apiGroups: [events.k8s.io]
     resources: [events]
     verbs: [create]
 {{- /*
-The provisioner binds the second name. The first release manages only bindings of other names, so after a rollback to it
-nobody would revoke today's. The rollback deletes this Role, and they grant nothing. The first name is for bindings that
-earlier releases or people made.
+The same Role under two names. FULLNAME-agent serves bindings that an earlier release or an administrator created.
+The provisioner binds FULLNAME-agent-list, which makes a rollback to the first release (commit 0eaf7cd) safe. That release
+does not know today's bindings and would never revoke them, but the rollback deletes this Role, so they grant nothing.
 */}}
 {{- range list (printf "%s-agent" $fullname) (ternary (printf "%s-agent-list" $fullname) "" .Values.provisioner.enabled) | compact }}
 ---
@@ -64,7 +64,7 @@ rules:
     resources: [configmaps]
     resourceNames: [{{ $.Values.peers.configMap | quote }}]
     verbs: [get, list, watch, patch]
-  # Follow the static peers.
+  # Watch the static peers.
   - apiGroups: [""]
     resources: [configmaps]
     resourceNames: [{{ include "spd.staticPeersName" $ | quote }}]

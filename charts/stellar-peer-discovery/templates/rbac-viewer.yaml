@@ -1,4 +1,4 @@
-# What `kubectl stellar-peers` reads. Bind it to the people who look after validators.
+# The read access that `kubectl stellar-peers` needs. Bind it to the people who operate validators.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -13,11 +13,11 @@ rules:
     resources: [mutatingwebhookconfigurations]
     verbs: [list]
   {{- if ne .Values.injection "webhook" }}
-  # With injection policy: see whether it can work.
+  # With injection policy: check that the policy is installed and valid.
   - apiGroups: [admissionregistration.k8s.io]
     resources: [mutatingadmissionpolicies, mutatingadmissionpolicybindings, validatingadmissionpolicies]
     verbs: [list]
-  # With injection policy: see what it injects.
+  # With injection policy: read the policy's settings.
   - apiGroups: [""]
     resources: [configmaps]
     resourceNames: [{{ printf "%s-injection" (include "spd.fullname" .) | quote }}]
@@ -35,7 +35,7 @@ rules:
   - apiGroups: [stellar.org]
     resources: [stellarnodes]
     verbs: [list]
-  # Count addresses.
+  # Count validators' addresses.
   - apiGroups: [discovery.k8s.io]
     resources: [endpointslices]
     verbs: [list]
@@ -43,7 +43,7 @@ rules:
   - apiGroups: [""]
     resources: [namespaces, pods, events, limitranges, resourcequotas]
     verbs: [get, list]
-  # Find policies that block the API server.
+  # Find policies that cut agents off from the API server.
   - apiGroups: [networking.k8s.io]
     resources: [networkpolicies]
     verbs: [list]
@@ -52,7 +52,7 @@ rules:
     resources: [configmaps]
     resourceNames: [{{ .Values.peers.configMap | quote }}]
     verbs: [get, list]
-  # See who leads.
+  # See which agent leads.
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
     resourceNames: [{{ .Values.peers.lease | quote }}]

@@ -11,7 +11,7 @@ metadata:
   {{- include "spd.annotations" (list $) }}
 rules:
   {{- if eq (include "spd.certificateSource" .) "own" }}
-  # With webhook.tls.source own: write its caBundle.
+  # With webhook.tls.source own: set the webhook's caBundle.
   - apiGroups: [admissionregistration.k8s.io]
     resources: [mutatingwebhookconfigurations]
     resourceNames: [{{ $fullname | quote }}]
@@ -25,7 +25,7 @@ rules:
   - apiGroups: [""]
     resources: [namespaces]
     verbs: [list, watch]
-  # Fit the agent's resources to them.
+  # Fit the agent's resources to a namespace's limits.
   - apiGroups: [""]
     resources: [limitranges, resourcequotas]
     verbs: [list, watch]
@@ -34,7 +34,7 @@ rules:
   - apiGroups: [""]
     resources: [pods]
     verbs: [list, watch]
-  # Report missing accounts.
+  # Report missing service accounts.
   - apiGroups: [""]
     resources: [serviceaccounts]
     verbs: [get]
@@ -43,7 +43,7 @@ rules:
   - apiGroups: [networking.k8s.io]
     resources: [networkpolicies]
     verbs: [list, watch, create]
-  # Repair and remove that policy.
+  # Repair and remove the agents' NetworkPolicy.
   - apiGroups: [networking.k8s.io]
     resources: [networkpolicies]
     resourceNames: [peer-agent]
@@ -59,12 +59,12 @@ rules:
   - apiGroups: [""]
     resources: [configmaps]
     verbs: [create]
-  # Repair them, and remove copies.
+  # Repair the list and its copies, and remove copies.
   - apiGroups: [""]
     resources: [configmaps]
     resourceNames: [{{ .Values.peers.configMap | quote }}]
     verbs: [get, list, watch, update, delete]
-  # Show agents the addresses of validators.
+  # Create the Services whose EndpointSlices give agents the validators' addresses.
   - apiGroups: [""]
     resources: [services]
     verbs: [list, watch, create]
@@ -77,16 +77,16 @@ rules:
   - apiGroups: [rbac.authorization.k8s.io]
     resources: [rolebindings]
     verbs: [list, watch, create]
-  # Change or revoke rights to Events.
+  # Change or revoke agents' right to create Events.
   - apiGroups: [rbac.authorization.k8s.io]
     resources: [rolebindings]
     resourceNames: [{{ printf "%s-agent-events" $fullname | quote }}]
     verbs: [get, update, delete]
-  # Let agents read validators.
+  # Grant and revoke agents' right to find validators.
   - apiGroups: [rbac.authorization.k8s.io]
     resources: [clusterrolebindings]
     verbs: [get, list, watch, create, update, delete]
-  # Bind these roles only.
+  # Bind the agents' roles, and no others.
   - apiGroups: [rbac.authorization.k8s.io]
     resources: [clusterroles]
     resourceNames: [{{ printf "%s-agent" $fullname | quote }}, {{ printf "%s-agent-events" $fullname | quote }}]
@@ -132,7 +132,7 @@ rules:
     verbs: [get, list, watch, update, delete]
   {{- end }}
   {{- if and .Values.provisioner.enabled (ne .Values.injection "webhook") }}
-  # With injection policy: write LimitRanges and quotas into its parameter.
+  # With injection policy: store LimitRanges and quotas in the policy's settings.
   - apiGroups: [""]
     resources: [configmaps]
     resourceNames: [{{ printf "%s-injection" $fullname | quote }}]
@@ -140,7 +140,7 @@ rules:
   {{- end }}
   {{- if .Values.provisioner.enabled }}
   {{- with .Values.provisioner.linkedClusters }}
-  # With provisioner.linkedClusters: find the way to those clusters.
+  # With provisioner.linkedClusters: read the linked clusters' addresses and credentials.
   - apiGroups: [""]
     resources: [secrets]
     resourceNames:
@@ -148,11 +148,11 @@ rules:
       - stellar-peers-link-{{ . }}
       {{- end }}
     verbs: [get, list, watch]
-  # With provisioner.linkedClusters: mirror their validators.
+  # With provisioner.linkedClusters: mirror the linked clusters' validators.
   - apiGroups: [discovery.k8s.io]
     resources: [endpointslices]
     verbs: [get, list, watch, create, update, delete]
-  # With provisioner.linkedClusters: have the slices deleted with their Services.
+  # With provisioner.linkedClusters: find the Services that own the mirrored slices.
   - apiGroups: [""]
     resources: [services]
     verbs: [list, watch]
@@ -166,11 +166,11 @@ rules:
     resources: [leases]
     resourceNames: [{{ .Values.provisioner.lease | quote }}, {{ .Values.peers.lease | quote }}]
     verbs: [get, list, watch, update]
-  # Change or revoke rights to the list and Lease.
+  # Change or revoke agents' rights to the list and the Lease.
   - apiGroups: [rbac.authorization.k8s.io]
     resources: [rolebindings]
     verbs: [get, update, delete]
-  # Bind these roles only.
+  # Bind the agents' roles, and no others.
   - apiGroups: [rbac.authorization.k8s.io]
     resources: [roles]
     resourceNames: [{{ printf "%s-agent" $fullname | quote }}, {{ printf "%s-agent-list" $fullname | quote }}]
@@ -197,7 +197,7 @@ subjects:
 {{- if and .Values.fencing.enabled (semverCompare ">=1.30.0-0" .Capabilities.KubeVersion.Version) }}
 {{- $agent := printf "%s-agent" $fullname }}
 ---
-# What rights can't say of this account: names of what it creates, and of bindings for each namespace.
+# RBAC can't limit `create` to certain names. This policy does that for the webhook's service account.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -249,12 +249,12 @@ spec:
       messageExpression: >-
         'the service account of the webhook may create no ' + request.resource.resource + ' but ' + variables.allowed.join(' and ') +
         ', not "' + variables.name + '"'
-    # Of other types the server makes something: a token of any service account, for one.
+    # Kubernetes fills in Secrets of some other types. With those, the webhook could get the token of any service account.
     - expression: >-
         request.resource.resource != 'secrets' || object.?type.orValue('') == 'kubernetes.io/tls'
       messageExpression: >-
         'the service account of the webhook may create no Secret of type ' + object.?type.orValue('') + ', but kubernetes.io/tls'
-    # Others can attract traffic that is meant for another address.
+    # Allow only headless Services. Any other Service could capture traffic that is meant for another address.
     - expression: >-
         request.resource.resource != 'services' || object.spec.?clusterIP.orValue('') == 'None'
       message: the service account of the webhook may write no Service that has an address
@@ -272,6 +272,8 @@ spec:
   validationActions: [Deny]
 {{- if .Values.provisioner.enabled }}
 ---
+# The names of the agents' bindings contain a namespace, so RBAC can't list them. This policy lets the provisioner write only
+# those bindings. Each must bind an agents' role, and only to service accounts of the namespace that it is for.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -300,7 +302,7 @@ spec:
       expression: request.resource.resource == 'clusterrolebindings'
     - name: amongPeers
       expression: "!variables.inCluster && request.namespace == '{{ include "spd.namespace" . }}'"
-    # Whose agents' rights it is about: the namespace in its name, or around it. Empty: none of ours.
+    # The namespace that the binding is for: the end of its name, or for Events its own namespace. Empty for any other binding.
     - name: beneficiary
       expression: >-
         (variables.inCluster || variables.amongPeers) && variables.name.startsWith('{{ $agent }}:') ?
@@ -310,7 +312,7 @@ spec:
       expression: >-
         variables.inCluster ? 'ClusterRole {{ $agent }}' :
         (variables.name == '{{ $agent }}-events' ? 'ClusterRole {{ $agent }}-events' : 'Role {{ $agent }}')
-    # Earlier versions had one for all namespaces: it may go.
+    # Earlier versions used one binding for all namespaces. The provisioner may delete it.
     - name: goes
       expression: >-
         request.operation == 'DELETE' && variables.name == '{{ $agent }}' && (variables.inCluster || variables.amongPeers)

@@ -1,4 +1,4 @@
-# Running agents watch this, and can't write it. It exists also without peers, so that the last one can be removed.
+# Running agents watch this ConfigMap, and can't write it. It exists even when empty, so that they see the last peer removed.
 apiVersion: v1
 kind: ConfigMap
 metadata:

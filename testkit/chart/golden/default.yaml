@@ -1,6 +1,6 @@
 ---
 # Source: stellar-peer-discovery/templates/networkpolicy.yaml
-# The API server calls from the nodes' network, which a policy can't name: the ports are limited, not who calls.
+# Limits the ports, but not the clients: the API server calls from the node network, whose addresses the chart doesn't know.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -16,11 +16,11 @@ metadata:
 spec:
   podSelector:
     matchLabels:
-      # Those of `helm test`, too.
+      # Without the component label, this also selects the pod of `helm test`.
       app.kubernetes.io/name: stellar-peer-discovery
       app.kubernetes.io/instance: stellar-peer-discovery
   policyTypes: [Ingress, Egress]
-  # Policies add up: where another one closes the namespace, as that of the operator's chart does, this opens it.
+  # Allow all egress. Policies are additive, so this holds even if another one, such as the operator chart's, denies it.
   egress: [{}]
   ingress:
     - ports:
@@ -28,7 +28,7 @@ spec:
           protocol: TCP
         - port: 8080
           protocol: TCP
-        # Istio's ambient mesh brings all traffic here.
+        # Istio's ambient mode tunnels mesh traffic to this port.
         - port: 15008
           protocol: TCP
 
@@ -72,7 +72,7 @@ automountServiceAccountToken: false
 
 ---
 # Source: stellar-peer-discovery/templates/static-peers.yaml
-# Running agents watch this, and can't write it. It exists also without peers, so that the last one can be removed.
+# Running agents watch this ConfigMap, and can't write it. It exists even when empty, so that they see the last peer removed.
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -90,8 +90,7 @@ data:
 
 ---
 # Source: stellar-peer-discovery/templates/rbac-agent.yaml
-# What agents may do. Nobody has these roles by installation: the provisioner binds them to the service accounts of
-# injected pods, and to no others.
+# The agents' roles. The chart does not bind them. The provisioner does, and only to the service accounts of injected pods.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -108,7 +107,7 @@ rules:
   - apiGroups: [stellar.org]
     resources: [stellarnodes]
     verbs: [get, list, watch]
-  # Read their addresses. Unlike pods, slices hold no secrets.
+  # Read validators' addresses. Unlike pods, slices hold no secrets.
   - apiGroups: [discovery.k8s.io]
     resources: [endpointslices]
     verbs: [get, list, watch]
@@ -118,13 +117,13 @@ rules:
     verbs: [list, watch]
   # See which namespaces are enabled.
   - apiGroups: [""]
-    # Also with agent.discovery.namespaces all: pods injected earlier still watch them.
+    # Needed even with agent.discovery.namespaces all, because agents that were injected before that change still watch them.
     resources: [namespaces]
     verbs: [list, watch]
 
 ---
 # Source: stellar-peer-discovery/templates/rbac-agent.yaml
-# Bound in each enabled namespace.
+# The provisioner binds this role in each enabled namespace.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -137,14 +136,14 @@ metadata:
     helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: agent
 rules:
-  # Report on its own pod.
+  # Record Events about the agent's own pod.
   - apiGroups: [events.k8s.io]
     resources: [events]
     verbs: [create]
 
 ---
 # Source: stellar-peer-discovery/templates/rbac-viewer.yaml
-# What `kubectl stellar-peers` reads. Bind it to the people who look after validators.
+# The read access that `kubectl stellar-peers` needs. Bind it to the people who operate validators.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -173,7 +172,7 @@ rules:
   - apiGroups: [stellar.org]
     resources: [stellarnodes]
     verbs: [list]
-  # Count addresses.
+  # Count validators' addresses.
   - apiGroups: [discovery.k8s.io]
     resources: [endpointslices]
     verbs: [list]
@@ -181,7 +180,7 @@ rules:
   - apiGroups: [""]
     resources: [namespaces, pods, events, limitranges, resourcequotas]
     verbs: [get, list]
-  # Find policies that block the API server.
+  # Find policies that cut agents off from the API server.
   - apiGroups: [networking.k8s.io]
     resources: [networkpolicies]
     verbs: [list]
@@ -190,7 +189,7 @@ rules:
     resources: [configmaps]
     resourceNames: ["stellar-peers"]
     verbs: [get, list]
-  # See who leads.
+  # See which agent leads.
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
     resourceNames: ["stellar-peers"]
@@ -214,7 +213,7 @@ metadata:
     helm.sh/chart: stellar-peer-discovery-0.4.0
     app.kubernetes.io/component: webhook
 rules:
-  # With webhook.tls.source own: write its caBundle.
+  # With webhook.tls.source own: set the webhook's caBundle.
   - apiGroups: [admissionregistration.k8s.io]
     resources: [mutatingwebhookconfigurations]
     resourceNames: ["stellar-peer-discovery"]
@@ -227,7 +226,7 @@ rules:
   - apiGroups: [""]
     resources: [namespaces]
     verbs: [list, watch]
-  # Fit the agent's resources to them.
+  # Fit the agent's resources to a namespace's limits.
   - apiGroups: [""]
     resources: [limitranges, resourcequotas]
     verbs: [list, watch]
@@ -235,7 +234,7 @@ rules:
   - apiGroups: [""]
     resources: [pods]
     verbs: [list, watch]
-  # Report missing accounts.
+  # Report missing service accounts.
   - apiGroups: [""]
     resources: [serviceaccounts]
     verbs: [get]
@@ -243,12 +242,12 @@ rules:
   - apiGroups: [""]
     resources: [configmaps]
     verbs: [create]
-  # Repair them, and remove copies.
+  # Repair the list and its copies, and remove copies.
   - apiGroups: [""]
     resources: [configmaps]
     resourceNames: ["stellar-peers"]
     verbs: [get, list, watch, update, delete]
-  # Show agents the addresses of validators.
+  # Create the Services whose EndpointSlices give agents the validators' addresses.
   - apiGroups: [""]
     resources: [services]
     verbs: [list, watch, create]
@@ -261,16 +260,16 @@ rules:
   - apiGroups: [rbac.authorization.k8s.io]
     resources: [rolebindings]
     verbs: [list, watch, create]
-  # Change or revoke rights to Events.
+  # Change or revoke agents' right to create Events.
   - apiGroups: [rbac.authorization.k8s.io]
     resources: [rolebindings]
     resourceNames: ["stellar-peer-discovery-agent-events"]
     verbs: [get, update, delete]
-  # Let agents read validators.
+  # Grant and revoke agents' right to find validators.
   - apiGroups: [rbac.authorization.k8s.io]
     resources: [clusterrolebindings]
     verbs: [get, list, watch, create, update, delete]
-  # Bind these roles only.
+  # Bind the agents' roles, and no others.
   - apiGroups: [rbac.authorization.k8s.io]
     resources: [clusterroles]
     resourceNames: ["stellar-peer-discovery-agent", "stellar-peer-discovery-agent-events"]
@@ -318,7 +317,7 @@ rules:
     resources: [configmaps]
     resourceNames: ["stellar-peers"]
     verbs: [get, list, watch, patch]
-  # Follow the static peers.
+  # Watch the static peers.
   - apiGroups: [""]
     resources: [configmaps]
     resourceNames: ["stellar-peers-static"]
@@ -349,7 +348,7 @@ rules:
     resources: [configmaps]
     resourceNames: ["stellar-peers"]
     verbs: [get, list, watch, patch]
-  # Follow the static peers.
+  # Watch the static peers.
   - apiGroups: [""]
     resources: [configmaps]
     resourceNames: ["stellar-peers-static"]
@@ -393,11 +392,11 @@ rules:
     resources: [leases]
     resourceNames: ["stellar-peers-provisioner", "stellar-peers"]
     verbs: [get, list, watch, update]
-  # Change or revoke rights to the list and Lease.
+  # Change or revoke agents' rights to the list and the Lease.
   - apiGroups: [rbac.authorization.k8s.io]
     resources: [rolebindings]
     verbs: [get, update, delete]
-  # Bind these roles only.
+  # Bind the agents' roles, and no others.
   - apiGroups: [rbac.authorization.k8s.io]
     resources: [roles]
     resourceNames: ["stellar-peer-discovery-agent", "stellar-peer-discovery-agent-list"]
@@ -474,7 +473,7 @@ spec:
   replicas: 2
   revisionHistoryLimit: 3
   strategy:
-    # A replica is there before another goes.
+    # Start a new replica before stopping an old one.
     type: RollingUpdate
     rollingUpdate:
       maxUnavailable: 0
@@ -498,7 +497,7 @@ spec:
       serviceAccountName: stellar-peer-discovery
       automountServiceAccountToken: true
       enableServiceLinks: false
-      # The drain delay, then what is being answered.
+      # Covers the drain delay, at most 25 s, and the requests that are still in flight after it.
       terminationGracePeriodSeconds: 30
       securityContext:
         fsGroup: 65532
@@ -638,7 +637,7 @@ spec:
             - name: health
               containerPort: 8080
               protocol: TCP
-          # Before the process is told to end: the API server stops calling it meanwhile. No shell is needed.
+          # Delays SIGTERM, so that the API server has time to stop calling this replica. It needs no shell in the image.
           lifecycle:
             preStop:
               sleep:
@@ -691,8 +690,8 @@ spec:
 
 ---
 # Source: stellar-peer-discovery/templates/mutatingwebhookconfiguration.yaml
-# The webhook itself writes clientConfig.caBundle, by server-side apply under a name of its own: it stands in no file, so
-# that no upgrade and no GitOps tool takes it away.
+# The webhook sets clientConfig.caBundle itself, by server-side apply with its own field manager. The chart omits the field,
+# so that neither an upgrade nor a GitOps tool overwrites it.
 apiVersion: admissionregistration.k8s.io/v1
 kind: MutatingWebhookConfiguration
 metadata:
@@ -716,7 +715,7 @@ webhooks:
     sideEffects: None
     failurePolicy: Ignore
     timeoutSeconds: 3
-    # Another webhook may add containers after this one.
+    # Run again if a later webhook changes the pod, because it may add containers.
     reinvocationPolicy: IfNeeded
     matchPolicy: Equivalent
     rules:
@@ -740,7 +739,7 @@ webhooks:
           values: [aks]
     objectSelector:
       {}
-    # Pods that are none of ours never reach the webhook.
+    # The API server calls the webhook only for pods that may need an agent.
     matchConditions:
       - name: not-disabled
         expression: >-
@@ -760,8 +759,10 @@ webhooks:
 
 ---
 # Source: stellar-peer-discovery/templates/fencing.yaml
-# The leader writes the list, and nobody else; a candidate can neither speak for another nor jump ahead. Both policies bind
-# every service account but the provisioner's and those that may delete the object anyway. People stay free.
+# RBAC lets every agent write the peer list. This policy allows only the agent that holds the Lease, and only with the
+# current epoch, which is the Lease's leaseTransitions. It stops a former leader from overwriting a newer list.
+# It applies to all service accounts, except the provisioner's and those that may delete the list anyway. It does not
+# apply to other users, so an administrator can still edit the list.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -824,7 +825,7 @@ spec:
         variables.epochText.matches('^(0|[1-9][0-9]{0,9})$') ? int(variables.epochText) : -1
     - name: storedEpochText
       expression: variables.storedAnnotations[?'peer-discovery.stellar.org/epoch'].orValue('')
-    # A stored epoch that is none, or one that no leader can reach, must not keep the leader from repairing it.
+    # A stored epoch that is malformed or too high counts as -1, so that the leader can overwrite it.
     - name: storedEpoch
       expression: >-
         variables.storedEpochText.matches('^[0-9]{1,10}$') &&
@@ -869,7 +870,7 @@ spec:
     - expression: variables.epoch >= variables.storedEpoch
       messageExpression: >-
         'epoch ' + variables.epochText + ' is behind the stored ' + variables.storedEpochText
-    # Beyond this no leader could follow for long: leaseTransitions is an int32.
+    # leaseTransitions is an int32. An epoch near its maximum would soon lock out every new leader.
     - expression: variables.epoch <= 1000000000
       messageExpression: >-
         'epoch ' + variables.epochText + ' is above 1000000000; the provisioner brings it back'
@@ -897,7 +898,7 @@ spec:
     - expression: size(variables.changed) == 0
       messageExpression: >-
         'an agent may not change ' + variables.changed.join(', ') + ' of the list'
-    # With the 1 MiB of a full list, this still fits into a request to etcd. The longest names of networks need 320,000.
+    # A full list of 1 MiB plus this much still fits in one etcd request. A list with the longest network names needs 320,000.
     - expression: variables.managedFieldsSize <= 400000
       messageExpression: >-
         'managedFields of the list would have ' + string(variables.managedFieldsSize) + ' characters, 400000 are allowed'
@@ -909,6 +910,8 @@ spec:
 
 ---
 # Source: stellar-peer-discovery/templates/fencing.yaml
+# An agent may take, renew or release the Lease only in its own name, and can't skip epochs. As with the list, the policy
+# exempts the provisioner, accounts that may delete the Lease, and users that are not service accounts.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -963,11 +966,11 @@ spec:
     - name: transitionsAfter
       expression: >-
         has(object.spec) && has(object.spec.leaseTransitions) ? int(object.spec.leaseTransitions) : 0
-    # A release leaves the epoch as it is; the next holder raises it.
+    # A new holder raises the epoch by one. Renewing or releasing the Lease keeps it.
     - name: expected
       expression: >-
         variables.transitionsBefore + (variables.after == '' || variables.after == variables.before ? 0 : 1)
-    # By strategy and preferredHolder the server's own election would take part in this one.
+    # Setting strategy or preferredHolder would bring Kubernetes' coordinated leader election into this election.
     - name: changed
       expression: >-
         [
@@ -1004,19 +1007,19 @@ spec:
     - expression: size(variables.changed) == 0
       messageExpression: >-
         'an agent may not change ' + variables.changed.join(', ') + ' of the lease'
-    # Every candidate is sent each renewal.
+    # Keep the Lease small: the API server sends each renewal to every candidate.
     - expression: variables.managedFieldsSize <= 4096
       messageExpression: >-
         'managedFields of the lease would have ' + string(variables.managedFieldsSize) + ' characters, 4096 are allowed'
-    # A Lease held for a day would lock everybody out for a day.
+    # Other agents wait this long for a dead leader, so a long duration would lock them out.
     - expression: >-
         has(object.spec) && has(object.spec.leaseDurationSeconds) && object.spec.leaseDurationSeconds <= 60
       message: leaseDurationSeconds must be at most 60
 
 ---
 # Source: stellar-peer-discovery/templates/fencing.yaml
-# An agent may write Events about its own pod only. Agents can only create Events, and only in their own namespace. So
-# this leaves out clients that can change them, or that are of another namespace, such as controllers.
+# An agent may create Events only about its own pod. The policy recognizes agents by their rights: they are service accounts
+# of the Event's namespace that may not patch Events. Controllers usually may, or run elsewhere, and are then exempt.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -1075,8 +1078,9 @@ spec:
 
 ---
 # Source: stellar-peer-discovery/templates/fencing.yaml
-# Stays when the release goes. Once no binding names a Lease as its parameter, kube-apiserver stops watching Leases for
-# good, and a fence put up later sees them as they were then (kubernetes/kubernetes issue 130887). This one matches nothing.
+# This policy matches no request, and stays after `helm uninstall`. It works around kubernetes/kubernetes issue 130887:
+# when the last binding with a Lease as its parameter is deleted, kube-apiserver stops watching Leases until it restarts.
+# After a reinstallation, the list's policy would then see a stale Lease and refuse every leader.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -1109,7 +1113,9 @@ spec:
 
 ---
 # Source: stellar-peer-discovery/templates/linked-clusters.yaml
-# Agents trust this label beside the list: of all controllers, only the provisioner may write it, and no other slices.
+# Agents treat EndpointSlices in this namespace with the label peer-discovery.stellar.org/cluster as validators of a linked
+# cluster. This policy stops other service accounts and kube-controller-manager from writing such slices. It also stops
+# the provisioner from writing any other slice here.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -1150,7 +1156,7 @@ spec:
       expression: >-
         request.userInfo.username == 'system:serviceaccount:stellar-system:stellar-peer-discovery'
   validations:
-    # Kubernetes deletes them with their Service.
+    # Deletion is allowed, because the garbage collector deletes the slices with their Service.
     - expression: >-
         variables.byProvisioner || request.operation == 'DELETE' || variables.cluster + variables.before == ''
       message: only the provisioner may write EndpointSlices of linked clusters
@@ -1161,7 +1167,7 @@ spec:
 
 ---
 # Source: stellar-peer-discovery/templates/rbac-webhook.yaml
-# What rights can't say of this account: names of what it creates, and of bindings for each namespace.
+# RBAC can't limit `create` to certain names. This policy does that for the webhook's service account.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -1218,18 +1224,20 @@ spec:
       messageExpression: >-
         'the service account of the webhook may create no ' + request.resource.resource + ' but ' + variables.allowed.join(' and ') +
         ', not "' + variables.name + '"'
-    # Of other types the server makes something: a token of any service account, for one.
+    # Kubernetes fills in Secrets of some other types. With those, the webhook could get the token of any service account.
     - expression: >-
         request.resource.resource != 'secrets' || object.?type.orValue('') == 'kubernetes.io/tls'
       messageExpression: >-
         'the service account of the webhook may create no Secret of type ' + object.?type.orValue('') + ', but kubernetes.io/tls'
-    # Others can attract traffic that is meant for another address.
+    # Allow only headless Services. Any other Service could capture traffic that is meant for another address.
     - expression: >-
         request.resource.resource != 'services' || object.spec.?clusterIP.orValue('') == 'None'
       message: the service account of the webhook may write no Service that has an address
 
 ---
 # Source: stellar-peer-discovery/templates/rbac-webhook.yaml
+# The names of the agents' bindings contain a namespace, so RBAC can't list them. This policy lets the provisioner write only
+# those bindings. Each must bind an agents' role, and only to service accounts of the namespace that it is for.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -1263,7 +1271,7 @@ spec:
       expression: request.resource.resource == 'clusterrolebindings'
     - name: amongPeers
       expression: "!variables.inCluster && request.namespace == 'stellar-system'"
-    # Whose agents' rights it is about: the namespace in its name, or around it. Empty: none of ours.
+    # The namespace that the binding is for: the end of its name, or for Events its own namespace. Empty for any other binding.
     - name: beneficiary
       expression: >-
         (variables.inCluster || variables.amongPeers) && variables.name.startsWith('stellar-peer-discovery-agent:') ?
@@ -1273,7 +1281,7 @@ spec:
       expression: >-
         variables.inCluster ? 'ClusterRole stellar-peer-discovery-agent' :
         (variables.name == 'stellar-peer-discovery-agent-events' ? 'ClusterRole stellar-peer-discovery-agent-events' : 'Role stellar-peer-discovery-agent')
-    # Earlier versions had one for all namespaces: it may go.
+    # Earlier versions used one binding for all namespaces. The provisioner may delete it.
     - name: goes
       expression: >-
         request.operation == 'DELETE' && variables.name == 'stellar-peer-discovery-agent' && (variables.inCluster || variables.amongPeers)
@@ -1451,7 +1459,7 @@ spec:
   validationActions: [Deny]
 ---
 # Source: stellar-peer-discovery/templates/tests/readiness.yaml
-# `helm test`: the webhook is reached through its Service, and says that it can be called.
+# `helm test` runs this pod. It checks that the webhook is ready, and reachable through its Service.
 apiVersion: v1
 kind: Pod
 metadata:

@@ -1,5 +1,5 @@
 {{- if ne .Values.injection "policy" }}
-# `helm test`: the webhook is reached through its Service, and says that it can be called.
+# `helm test` runs this pod. It checks that the webhook is ready, and reachable through its Service.
 apiVersion: v1
 kind: Pod
 metadata:
