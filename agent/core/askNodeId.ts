@@ -127,7 +127,7 @@ async function exchangeHello(
  * and closes the connection 5 s later (TCPPeer::drop). A Core with too many pending handshakes (TCPPeer::accept) and a
  * proxy without a backend also close silently, but they don't wait for the HELLO. A second, delayed HELLO tells
  * these apart. A Core whose inbound slots are full, or that has PREFERRED_PEERS_ONLY, still answers. The scenario `probe`
- * of `npm run test:core` checks this on a real Core, and that Core logs no warning for it.
+ * of `npm run test:long -- core` checks this on a real Core, and that Core logs no warning for it.
  *
  * @throws OtherNetworkError if the Core has another passphrase
  */

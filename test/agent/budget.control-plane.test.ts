@@ -23,7 +23,7 @@ const validators = 1_000;
 /** The length of the measurement in seconds: a multiple of the watch timeout. */
 const seconds = Number(process.env["BUDGET_SECONDS"] ?? "60");
 /**
- * The long form (`npm run test:budget`) waits so that it measures only the steady state. The short form also counts
+ * The long form (`npm run test:long -- budget`) waits so that it measures only the steady state. The short form also counts
  * bookmarks of the server's own watches, and second reads of the Lease, which stop after 75 s.
  */
 const isLong = seconds >= 120;

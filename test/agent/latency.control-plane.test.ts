@@ -10,7 +10,7 @@ import type { RunningAgent } from "../../testkit/programs/RunningAgent.ts";
 const control = await useControlPlane(import.meta.url, { alone: true });
 
 const validators = 100;
-/** The numbers of changes, graceful failovers and crashes. `npm run test:latency` runs at least 20 of each. */
+/** The numbers of changes, graceful failovers and crashes. `npm run test:long -- latency` runs at least 20 of each. */
 const changes = Number(process.env["LATENCY_CHANGES"] ?? "10");
 const handovers = Number(process.env["LATENCY_HANDOVERS"] ?? "3");
 /** `off` disables the chart's admission policies. */

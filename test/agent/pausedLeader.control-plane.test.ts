@@ -20,7 +20,7 @@ const control = await useControlPlane(import.meta.url, { alone: true });
 
 const program = fileURLToPath(new URL("../../agent/main.ts", import.meta.url));
 
-/** How long the leader is paused, in seconds. `npm run test:paused` uses 60. */
+/** How long the leader is paused, in seconds. `npm run test:long -- paused` uses 60. */
 const pause = Number(process.env["PAUSE_SECONDS"] ?? "20");
 
 describe("a leader whose process is paused", { skip: control.skip }, () => {

@@ -42,7 +42,7 @@ const control = await useControlPlane(import.meta.url, { alone: "fresh", since: 
 
 const folder = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 
-/** Minimum number of pods to create during each change. `npm run test:policy` uses 5,000. */
+/** Minimum number of pods to create during each change. `npm run test:long -- policy` uses 5,000. */
 const atLeast = Number(process.env["PODS"] ?? 300);
 
 const clients = 4;

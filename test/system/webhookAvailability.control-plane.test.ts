@@ -25,7 +25,7 @@ const control = await useControlPlane(import.meta.url);
 
 const folder = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 
-/** Minimum number of pods in each graceful case. `npm run test:availability` creates 5,000. */
+/** Minimum number of pods in each graceful case. `npm run test:long -- availability` creates 5,000. */
 const atLeast = Number(process.env["PODS"] ?? 400);
 
 const clients = 4;

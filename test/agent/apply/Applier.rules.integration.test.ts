@@ -125,7 +125,7 @@ function watching(wrong: string[]): (core: CoreApi, scene: ApplierAmongCores) =>
   });
 }
 
-/** Histories per strategy. `npm run test:histories` generates 3,400. */
+/** Histories per strategy. `npm run test:long -- histories` generates 3,400. */
 const histories = Number(process.env["HISTORIES"] ?? 60);
 
 for (const reload of ["auto", "http", "connect"])

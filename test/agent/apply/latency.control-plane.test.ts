@@ -11,7 +11,7 @@ import { AgentWithFakeCore } from "./AgentWithFakeCore.ts";
 import { makeValidator } from "../../../testkit/fixtures/makeValidator.ts";
 
 const control = await useControlPlane(import.meta.url);
-/** Each round adds a validator. `npm run test:confirmation` runs more rounds. */
+/** Each round adds a validator. `npm run test:long -- confirmation` runs more rounds. */
 const rounds = process.env["LATENCY"] === "strict" ? 80 : 20;
 const selector = "latency.example.org/validators=here";
 

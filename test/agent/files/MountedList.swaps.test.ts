@@ -10,7 +10,7 @@ import { makeValidator } from "../../../testkit/fixtures/makeValidator.ts";
 import { MountedDirectory } from "./MountedDirectory.ts";
 import { RecordedMountedMetrics } from "./RecordedMountedMetrics.ts";
 
-/** `npm run test:swaps` does 100,000. */
+/** `npm run test:long -- swaps` does 100,000. */
 const swaps = Number(process.env["SWAPS"] ?? 300);
 
 /** The nth set. Its peer count depends on its revision, so the test can detect a mix of two sets. */

@@ -7,7 +7,7 @@ import { CoresInRollout } from "./CoresInRollout.ts";
 
 /**
  * Answers of four real Cores (27.1.0) that need three. To record them again:
- * `UPDATE_GOLDEN=1 STELLAR_CORE_BIN=FILE npm run test:core -- --only rollout-one-down`.
+ * `UPDATE_GOLDEN=1 STELLAR_CORE_BIN=FILE npm run test:long -- core --only rollout-one-down`.
  */
 type Answers = Readonly<Record<string, Parameters<typeof readCoreReport>[0]>>;
 

@@ -108,3 +108,18 @@ export const exceptions: readonly Exception[] = [
     reason: "Both releases have these names, with different types. The type of d31ee33 stands.",
   },
 ];
+
+/**
+ * Scripts that releases had, but that none of their pages or CI jobs named. `npm run test:long` has these runs. They were
+ * never offered to users, so the upgrade page does not list them.
+ */
+export const unofferedScripts: readonly string[] = [
+  "test:confirmation",
+  "test:dialing",
+  "test:histories",
+  "test:limits",
+  "test:manifests",
+  "test:policy",
+  "test:starts",
+  "test:swaps",
+];

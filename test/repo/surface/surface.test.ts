@@ -4,7 +4,7 @@ import { basename } from "node:path";
 import { describe, it } from "node:test";
 import { readSurface } from "../../../tools/surface/readSurface.ts";
 import { type Break, describeBreak, findBreaks, type Surface } from "../../../tools/surface/Surface.ts";
-import { exceptions } from "./exceptions.ts";
+import { exceptions, unofferedScripts } from "./exceptions.ts";
 
 const releases = new Map<string, Surface>();
 for (const file of await readdir("test/repo/surface/releases"))
@@ -22,6 +22,7 @@ function unexplained(release: string, breaks: readonly Break[]): readonly string
   const own = exceptions.filter((exception) => exception.release === release);
   return breaks
     .filter(({ category, name }) => !own.some(({ names }) => names[category]?.includes(name)))
+    .filter(({ category, name }) => !(category === "npm scripts" && unofferedScripts.includes(name)))
     .filter(({ name }) => process.platform === "linux" || !linuxOnly.test(name))
     .map(describeBreak);
 }
@@ -50,6 +51,13 @@ describe("the public surface", () => {
             `${category}: ${name} needs no exception`,
           );
     }
+  });
+
+  it("excuses only scripts that a release had, and that are gone", () => {
+    const gone = [...releases.values()]
+      .flatMap((surface) => findBreaks(surface, current))
+      .filter(({ category }) => category === "npm scripts");
+    assert.deepEqual(new Set(gone.map(({ name }) => name)), new Set(unofferedScripts));
   });
 
   it("has each exception on the upgrade page", async () => {

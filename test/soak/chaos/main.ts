@@ -2,9 +2,9 @@ import { parseArgs } from "node:util";
 import { lineProgress, prepareBinaries } from "../../../testkit/api/control-plane/binaries.ts";
 import { runChaos } from "./runChaos.ts";
 
-/** `npm run test:chaos`: injects faults into real etcd, kube-apiserver, webhook and agent processes. */
+/** `npm run test:long -- chaos`: injects faults into real etcd, kube-apiserver, webhook and agent processes. */
 
-const help = `npm run test:chaos -- [OPTIONS]
+const help = `npm run test:long -- chaos [OPTIONS]
 
 Kills, stops, cuts off and fills up the parts of a cluster: etcd, kube-apiserver, agents, webhook replicas, the lines
 between them. Judges what the API server's audit log and the fake Cores' records say, and that all is well within a

@@ -11,7 +11,7 @@ import { KubectlReader } from "./KubectlReader.ts";
 import { readCorpus, renderCharts } from "./readCorpus.ts";
 
 /**
- * `CORPUS=FOLDER npm run test:corpus`: tests third-party manifests, one folder per source. Renders charts with their
+ * `CORPUS=FOLDER npm run test:long -- corpus`: tests third-party manifests, one folder per source. Renders charts with their
  * default values and uses plain manifests unchanged. Stores none of them.
  */
 

@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 
-/** A manual `npm run test:fuzz` generates 100,000 values per property. */
+/** A manual `npm run test:long -- fuzz` generates 100,000 values per property. */
 const numRuns = Number(process.env["FUZZ"] ?? 1_500);
 
 /** Runs `check` on `numRuns * share` generated values. */

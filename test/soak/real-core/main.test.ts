@@ -15,7 +15,7 @@ function run(...args: readonly string[]): { readonly status: number | null; read
 it("is left out where there is no stellar-core, and says how it is run", () => {
   const { status, stdout } = run();
   assert.equal(status, 0);
-  assert.match(stdout, /Left out.*STELLAR_CORE_BIN=FILE npm run test:core/);
+  assert.match(stdout, /Left out.*STELLAR_CORE_BIN=FILE npm run test:long -- core/);
 });
 
 it("lists its scenarios", () => {

@@ -10,7 +10,7 @@ import { findObstacle, runIsolated } from "./comparison/runIsolated.ts";
 import { scenarios } from "./loopback/scenarios.ts";
 import { playScenarios } from "./loopback/playScenarios.ts";
 
-/** `npm run test:core`: runs agents with real Cores, if stellar-core is available. */
+/** `npm run test:long -- core`: runs agents with real Cores, if stellar-core is available. */
 
 /** Each network of a comparison takes one of 255 subnets. */
 const maxRuns = 6;
@@ -19,7 +19,7 @@ function list(group: readonly { readonly name: string; readonly title: string }[
   return group.map(({ name, title }) => `  ${name.padEnd(17)} ${title}`).join("\n");
 }
 
-const help = `Usage: STELLAR_CORE_BIN=FILE npm run test:core -- [options]
+const help = `Usage: STELLAR_CORE_BIN=FILE npm run test:long -- core [options]
 
 Plays scenarios with real Cores and the product's agents, and prints tables of what was measured. Each of the two
 groups takes 15 minutes or more. Exit code 0 if all of it held. Without STELLAR_CORE_BIN, the path of a stellar-core, it is
@@ -132,7 +132,7 @@ if (typeof options === "string") {
 
 if (!binary) {
   process.stdout.write(
-    "Left out: there is no stellar-core. With one: STELLAR_CORE_BIN=FILE npm run test:core\n",
+    "Left out: there is no stellar-core. With one: STELLAR_CORE_BIN=FILE npm run test:long -- core\n",
   );
   process.exit(0);
 }

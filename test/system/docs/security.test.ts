@@ -12,7 +12,9 @@ const everybody = new Set([
 ]);
 
 /** The rights that test/charts/rights.control-plane.test.ts recorded: one resource and its verbs per line. */
-async function granted(holder: RightsHolder): Promise<readonly { resource: string; verbs: readonly string[] }[]> {
+async function granted(
+  holder: RightsHolder,
+): Promise<readonly { resource: string; verbs: readonly string[] }[]> {
   const text = await readRights(holder);
   return text
     .trim()

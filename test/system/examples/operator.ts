@@ -10,7 +10,7 @@ import { eventually } from "../../../testkit/time/eventually.ts";
 import { readExamples } from "./readExamples.ts";
 
 /**
- * The examples with the real operator: `STELLAR_OPERATOR=FOLDER npm run test:operator`. FOLDER is a clone of Stellar-K8s in
+ * The examples with the real operator: `STELLAR_OPERATOR=FOLDER npm run test:long -- operator`. FOLDER is a clone of Stellar-K8s in
  * which `cargo build --bin stellar-operator` was run, which takes ten minutes or more.
  */
 

@@ -10,7 +10,7 @@ import { injectionContext } from "../../../testkit/fixtures/injectionContext.ts"
 import { patchPod } from "../../lib/inject/patchPod.ts";
 import { admissionReview } from "./admissionReview.ts";
 
-/** `npm run test:fuzz` draws 100,000. */
+/** `npm run test:long -- fuzz` draws 100,000. */
 const runs = Number(process.env["FUZZ"] ?? 3_000);
 
 const real = goldenCases().map(({ pod }) => admissionReview({ object: pod }));

@@ -5,7 +5,7 @@ import { readLimits } from "../../../testkit/programs/readLimits.ts";
 import { WebhookAmongNamespaces } from "../../../testkit/programs/WebhookAmongNamespaces.ts";
 
 const control = await useControlPlane(import.meta.url, { alone: true });
-/** `npm run test:namespaces` uses 500. */
+/** `npm run test:long -- namespaces` uses 500. */
 const count = Number(process.env["NAMESPACES"] ?? 40);
 /** Set `VALIDATORS=5500` for a full list of 1 MB. */
 const validators = Number(process.env["VALIDATORS"] ?? 20);

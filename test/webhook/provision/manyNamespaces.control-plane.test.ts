@@ -10,7 +10,7 @@ import { patientCall } from "../../../testkit/api/neverAborted.ts";
 import { RunningProvisioner } from "../../../testkit/programs/RunningProvisioner.ts";
 
 const control = await useControlPlane(import.meta.url);
-/** `npm run test:namespaces` uses 500. */
+/** `npm run test:long -- namespaces` uses 500. */
 const count = Number(process.env["NAMESPACES"] ?? 80);
 
 describe(`the provisioner with ${count} labelled namespaces`, { skip: control.skip }, () => {

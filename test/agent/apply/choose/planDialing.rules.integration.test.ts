@@ -48,7 +48,7 @@ function drawTenth(count: number, random: SeededRandom): ReadonlySet<number> {
 }
 
 const someRuns = { numRuns: 25 };
-/** `npm run test:dialing` uses 10,000. */
+/** `npm run test:long -- dialing` uses 10,000. */
 const many = Number(process.env["VALIDATORS"] ?? 2_000);
 
 describe("the planned peers of each validator", () => {

@@ -40,7 +40,7 @@ export class Router {
   /** Needs new network and mount namespaces, as `runIsolated` makes them, and refuses to touch a network in use. */
   static async open(directory: string): Promise<Router> {
     if (process.pid !== 1 || Object.keys(networkInterfaces()).length > 0)
-      throw new Error("this process has no namespaces of its own; run `npm run test:core`");
+      throw new Error("this process has no namespaces of its own; run `npm run test:long -- core`");
     const commands = [
       "link set lo up",
       `address add ${routerAddress}/32 dev lo`,

@@ -3,7 +3,7 @@ import { peersObjects } from "../../../../testkit/api/peersObjects.ts";
 import type { StoredList } from "../Rules.ts";
 import { LargeSimulation } from "./LargeSimulation.ts";
 
-const help = `npm run simulate:large -- [OPTIONS]
+const help = `npm run test:long -- large-fleet [OPTIONS]
 
 Lives on one network of many validators in virtual time, in which all pods restart in steps.
 

@@ -5,7 +5,7 @@ import { renderTable } from "../../../../tools/report/render/renderTable.ts";
 import { useControlPlane } from "../../../../testkit/api/control-plane/useControlPlane.ts";
 
 const control = await useControlPlane(import.meta.url);
-/** Writes of each kind, with and without the fence. `npm run test:fence` uses more. */
+/** Writes of each kind, with and without the fence. `npm run test:long -- fence` uses more. */
 const writes = Number(process.env["FENCE_WRITES"] ?? "3");
 
 it(
