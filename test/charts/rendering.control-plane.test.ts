@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { before, describe, it } from "node:test";
 import { fileURLToPath } from "node:url";
+import { parseAllDocuments } from "yaml";
 import type { KubeObject } from "../../lib/kube/KubeObject.ts";
 import { settingsByVariable } from "../../lib/contract/settings/readSettings.ts";
 import { parseWebhookSettings, webhookVariables } from "../../webhook/webhookSettings.ts";
@@ -69,7 +70,9 @@ const renderings = new Map<string, { readonly text: string; readonly objects: re
 
 /** Renders a set of values once for all tests. */
 async function renderSet(name: string) {
-  const rendering = renderings.get(name) ?? { ...(await renderChart(control, { values: valueSets[name] ?? [] })) };
+  const rendering = renderings.get(name) ?? {
+    ...(await renderChart(control, { values: valueSets[name] ?? [] })),
+  };
   renderings.set(name, rendering);
   return rendering;
 }
@@ -219,6 +222,15 @@ describe("the chart renders", { skip: control.skip }, () => {
           .map(({ kind, metadata }) => `${kind} ${metadata.annotations?.["owner"]}`),
         ["Service own"],
       );
+  });
+
+  it("no key twice, which strict parsers refuse, when an object has its own and common annotations", async () => {
+    const values = [...(valueSets["everything"] ?? []), "commonAnnotations.owner=core"];
+    const { text } = await renderChart(control, { values });
+    assert.deepEqual(
+      parseAllDocuments(text).flatMap(({ errors }) => errors.map(({ message }) => message)),
+      [],
+    );
   });
 
   it("objects that Argo CD keeps, too, wherever Helm is told to", async () => {

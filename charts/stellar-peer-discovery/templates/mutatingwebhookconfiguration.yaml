@@ -10,7 +10,6 @@ metadata:
   labels:
     {{- include "spd.labels" . | nindent 4 }}
     app.kubernetes.io/component: webhook
-  {{- include "spd.annotations" (list $) }}
   {{- $injector := dict }}
   {{- if eq .Values.webhook.tls.source "cert-manager" }}
   {{- $injector = dict "cert-manager.io/inject-ca-from" (printf "%s/%s" (include "spd.namespace" .) (include "spd.fullname" .)) }}
