@@ -60,7 +60,10 @@ async function play(network: RoutedNetwork): Promise<typeof expected> {
   await network.startCaller();
   await network.until("its inbound slot is taken", async () => (await core.peers()).inbound.length === 1);
   const full = await ask(core);
-  const added = (await complaints()).find((line) => !before.has(line));
+  // Core also warns, every few seconds, that it can't read its history archive.
+  const added = (await complaints()).find(
+    (line) => !before.has(line) && !line.includes("stellar-history.json"),
+  );
   // After the log was read: the crowd itself can make Core warn of an "unlisted inbound peer".
   const crowded = await askCrowded(core);
   return {
