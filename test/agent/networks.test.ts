@@ -30,7 +30,7 @@ const call = { signal: new AbortController().signal };
 type Template = Pick<ClusterPod, "metadata" | "spec">;
 
 /** Pods with their Cores and whole agents. Slices follow from the users' Services and the provisioner's plan. */
-class Fleet {
+class PodsWithAgents {
   readonly clock = new VirtualClock();
   readonly api = new MemoryApi({ clock: this.clock });
   readonly network = new FakeNetwork({ quorum: 2 });
@@ -174,7 +174,7 @@ class Fleet {
 
 describe("validators of several networks", () => {
   it("never dial a `custom` validator from a public network", async (t) => {
-    const fleet = await new Fleet(t).apply("public-dials-custom").open();
+    const fleet = await new PodsWithAgents(t).apply("public-dials-custom").open();
     assert.deepEqual(fleet.peers(), {
       "public/v-0": "v-1 connected",
       "public/v-1": "v-0 connected",
@@ -184,13 +184,13 @@ describe("validators of several networks", () => {
   });
 
   it("get Horizon as a peer on a private network that has a name", async (t) => {
-    const fleet = await new Fleet(t).apply("watcher-on-named-network").open();
+    const fleet = await new PodsWithAgents(t).apply("watcher-on-named-network").open();
     assert.equal(fleet.peers()["acme/horizon-0"], "v-0 connected, v-1 connected");
     assert.deepEqual(fleet.troubles(), []);
   });
 
   it("report a restored copy of their namespace", async (t) => {
-    const fleet = await new Fleet(t).apply("restored-clone", true).open();
+    const fleet = await new PodsWithAgents(t).apply("restored-clone", true).open();
     const pods = fleet.status("live/v-0").sharedNodeIds?.map((shared) => shared.pods.join());
     assert.deepEqual(pods?.toSorted(), ["drill/v-0,live/v-0", "drill/v-1,live/v-1"]);
     const scraped = await fleet.agents.get("live/v-0")?.metrics.registry.metrics();
@@ -198,7 +198,7 @@ describe("validators of several networks", () => {
   });
 
   it("stay apart in one namespace with only the validator label", async (t) => {
-    const fleet = new Fleet(t);
+    const fleet = new PodsWithAgents(t);
     for (const [name, passphrase] of Object.entries({ harbor, lagoon, mainnet }))
       fleet.bare(`${name}-0`, passphrase).bare(`${name}-1`, passphrase);
     await fleet.open();
@@ -210,9 +210,14 @@ describe("validators of several networks", () => {
 
 describe("the list of validators that state no network", () => {
   const open = (t: TestContext) =>
-    new Fleet(t).bare("a", harbor).bare("b", lagoon).bare("c", testnet).bare("d", harbor).open(["val/a"]);
+    new PodsWithAgents(t)
+      .bare("a", harbor)
+      .bare("b", lagoon)
+      .bare("c", testnet)
+      .bare("d", harbor)
+      .open(["val/a"]);
 
-  async function handOver(fleet: Fleet, from: string, to: string): Promise<void> {
+  async function handOver(fleet: PodsWithAgents, from: string, to: string): Promise<void> {
     fleet.agents.get(from)?.stop.abort(new Error("stopped"));
     fleet.start(to);
     await fleet.clock.advance(5 * minute);

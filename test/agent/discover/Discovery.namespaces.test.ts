@@ -20,7 +20,7 @@ function validator(name: string, namespace: string, ip: string): ReturnType<type
   return [node(name, { namespace }), slice(name, endpoints, { namespace, labels: selected })];
 }
 
-class Scene {
+class TwoNamespaces {
   readonly clock = new VirtualClock();
   readonly api = FaultyApi.inMemory(this.clock);
   readonly running: RunningDiscovery;
@@ -58,7 +58,7 @@ class Scene {
 
 describe("Discovery of enabled namespaces", () => {
   it("counts only namespaces with the label value enabled, and explains omissions", async (t) => {
-    const scene = new Scene(t, {}, (api) => {
+    const scene = new TwoNamespaces(t, {}, (api) => {
       api.server.put(namespace("off", "disabled"), namespace("odd", "Enabled"), namespace("near", "enabled"));
       for (const [index, place] of ["off", "odd", "near", "gone"].entries())
         api.server.put(...validator(`c${index}`, place, `10.0.1.${index + 1}`));
@@ -79,14 +79,14 @@ describe("Discovery of enabled namespaces", () => {
   });
 
   it("does the same with EndpointSlices", async (t) => {
-    const scene = new Scene(t, { discoverySource: "endpointslices" });
+    const scene = new TwoNamespaces(t, { discoverySource: "endpointslices" });
     await scene.clock.advance(1_000);
     assert.equal(scene.names(), "a-0");
     assert.deepEqual(scene.omitted(), ["far/b namespace-not-enabled"]);
   });
 
   it("updates the view at once when a namespace is enabled or disabled", async (t) => {
-    const scene = new Scene(t);
+    const scene = new TwoNamespaces(t);
     await scene.clock.advance(1_000);
     scene.api.server.put(namespace("far", "enabled"));
     await scene.clock.advance(200);
@@ -99,7 +99,7 @@ describe("Discovery of enabled namespaces", () => {
   });
 
   it("counts all namespaces without reading any, if configured", async (t) => {
-    const scene = new Scene(t, { discoveryNamespaces: "all" });
+    const scene = new TwoNamespaces(t, { discoveryNamespaces: "all" });
     await scene.clock.advance(1_000);
     assert.equal(scene.names(), "b,a");
     assert.equal(scene.requests("Namespace"), 0);
@@ -109,13 +109,13 @@ describe("Discovery of enabled namespaces", () => {
   it("always counts static peers", async (t) => {
     const external = { name: "192.0.2.1:11625", namespace: "", nodeType: "External", network: "" };
     const peer = { ...external, ip: "192.0.2.1", port: 11_625, peerString: "192.0.2.1:11625" };
-    const scene = new Scene(t, { staticPeers: [peer] });
+    const scene = new TwoNamespaces(t, { staticPeers: [peer] });
     await scene.clock.advance(1_000);
     assert.equal(scene.names(), "192.0.2.1:11625,a");
   });
 
   it("sends one list and one watch in the first half hour, and two watches in two hours", async (t) => {
-    const scene = new Scene(t);
+    const scene = new TwoNamespaces(t);
     await scene.clock.advance(30 * minute);
     assert.equal(scene.requests("Namespace"), 2);
     assert.ok(scene.running.discovery.age() <= 30_000);
@@ -128,7 +128,7 @@ describe("Discovery of enabled namespaces", () => {
 
 describe("Discovery without access to namespaces", () => {
   it("has no view until they are known, and reports the failure", async (t) => {
-    const scene = new Scene(t, {}, (api) => api.trouble("Namespace", down));
+    const scene = new TwoNamespaces(t, {}, (api) => api.trouble("Namespace", down));
     await scene.clock.advance(10 * minute);
     assert.equal(scene.running.discovery.current(), undefined);
     assert.equal(scene.running.discovery.age(), Infinity);
@@ -142,7 +142,7 @@ describe("Discovery without access to namespaces", () => {
   });
 
   it("counts only its own after half a minute of 403s, and logs that once", async (t) => {
-    const scene = new Scene(t, {}, (api) => {
+    const scene = new TwoNamespaces(t, {}, (api) => {
       api.server.put(namespace("far", "enabled"));
       api.trouble("Namespace", forbidden);
     });
@@ -162,7 +162,7 @@ describe("Discovery without access to namespaces", () => {
   });
 
   it("retries at most twice a minute, and counts all enabled ones once it may", async (t) => {
-    const scene = new Scene(t, {}, (api) => {
+    const scene = new TwoNamespaces(t, {}, (api) => {
       api.server.put(namespace("far", "enabled"));
       api.trouble("Namespace", forbidden);
     });
@@ -177,7 +177,7 @@ describe("Discovery without access to namespaces", () => {
   });
 
   it("does not blame namespaces if everything is refused", async (t) => {
-    const scene = new Scene(t, {}, (api) => {
+    const scene = new TwoNamespaces(t, {}, (api) => {
       api.server.put(namespace("far", "enabled"));
       for (const kind of ["Namespace", "StellarNode", "EndpointSlice"]) api.trouble(kind, forbidden);
     });
@@ -191,7 +191,7 @@ describe("Discovery without access to namespaces", () => {
   });
 
   it("keeps the known ones through every other failure", async (t) => {
-    const scene = new Scene(t, {}, (api) => api.server.put(namespace("far", "enabled")));
+    const scene = new TwoNamespaces(t, {}, (api) => api.server.put(namespace("far", "enabled")));
     await scene.clock.advance(1_000);
     for (const status of [0, 401, 404, 410, 429, 500, 503]) {
       scene.api.trouble("Namespace", new ApiError({ status, reason: "Failed", message: `status ${status}` }));
@@ -203,7 +203,7 @@ describe("Discovery without access to namespaces", () => {
   });
 
   it("keeps the known ones while 403s come and go, and if everything is refused", async (t) => {
-    const scene = new Scene(t, {}, (api) => api.server.put(namespace("far", "enabled")));
+    const scene = new TwoNamespaces(t, {}, (api) => api.server.put(namespace("far", "enabled")));
     await scene.clock.advance(1_000);
     for (let round = 0; round < 20; round += 1) {
       scene.api.trouble("Namespace", round % 2 === 0 ? forbidden : down);
@@ -216,7 +216,7 @@ describe("Discovery without access to namespaces", () => {
   });
 
   it("counts only its own after it lost the right to read them", async (t) => {
-    const scene = new Scene(t, {}, (api) => api.server.put(namespace("far", "enabled")));
+    const scene = new TwoNamespaces(t, {}, (api) => api.server.put(namespace("far", "enabled")));
     await scene.clock.advance(1_000);
     scene.api.trouble("Namespace", forbidden);
     await scene.clock.advance(25_000);

@@ -26,7 +26,7 @@ function validator(name: string, ip: string, namespace = "val"): ReturnType<type
   return [node(name, { namespace }), slice(name, endpoints, { namespace, labels: selected })];
 }
 
-interface Scene {
+interface StartedDiscovery {
   readonly clock: VirtualClock;
   readonly api: FaultyApi;
   readonly running: RunningDiscovery;
@@ -36,7 +36,7 @@ function start(
   t: TestContext,
   settings: Partial<SourceSettings> = {},
   prepare?: (api: FaultyApi) => void,
-): Scene {
+): StartedDiscovery {
   const clock = new VirtualClock();
   const api = FaultyApi.inMemory(clock);
   api.server.put(namespace("val", "enabled"), ...validator("a", "10.0.0.1"), ...validator("b", "10.0.0.2"));

@@ -21,7 +21,7 @@ const noCrd = new ApiError({ status: 404, reason: "NotFound", message: "no such 
 type Labels = Readonly<Record<string, string>>;
 
 /** Pods and Services, the provisioner's plan for them, their slices, and an agent that reads those. */
-class Scene {
+class PodsAndServices {
   readonly clock = new VirtualClock();
   readonly api = FaultyApi.inMemory(this.clock);
   readonly running: RunningDiscovery;
@@ -101,13 +101,13 @@ for (const hasCrd of [true, false])
     } as const;
     for (const [setup, [how, expected]] of Object.entries(setups))
       it(`is listed ${how}`, async (t) => {
-        const scene = new Scene(t, {}, hasCrd);
+        const scene = new PodsAndServices(t, {}, hasCrd);
         scene.apply(setup);
         assert.deepEqual([await scene.listed(), scene.omitted()], [expected, []]);
       });
 
     it("is listed whatever the label's letter case, its port and its network", async (t) => {
-      const scene = new Scene(t, {}, hasCrd);
+      const scene = new PodsAndServices(t, {}, hasCrd);
       scene.pod("a-0");
       scene.pod("a-1", validator, 11_725);
       scene.pod("b-0", { "stellar.org/node-type": "validator", "stellar-network": "Pubnet" });
@@ -125,7 +125,7 @@ for (const hasCrd of [true, false])
 
 describe("Discovery with source auto", () => {
   it("keeps running validators when the CRD comes and goes", async (t) => {
-    const scene = new Scene(t, {}, false);
+    const scene = new PodsAndServices(t, {}, false);
     scene.apply("operator-crd-arrives");
     assert.deepEqual(await scene.listed(), both);
     for (const [trouble, source] of [
@@ -139,7 +139,7 @@ describe("Discovery with source auto", () => {
   });
 
   it("finds a moved validator, with its port and network, while the provisioner is down", async (t) => {
-    const scene = new Scene(t);
+    const scene = new PodsAndServices(t);
     const labels = { ...validator, "stellar-network": "testnet" };
     scene.pod("a-0");
     scene.pod("d-5f7c9-abcde", labels, 11_725);
@@ -152,7 +152,7 @@ describe("Discovery with source auto", () => {
   });
 
   it("lists a StellarNode's pod once, none of its other pods, and not while it is suspended", async (t) => {
-    const scene = new Scene(t);
+    const scene = new PodsAndServices(t);
     for (const name of ["a-0", "a-green-0", "a-read-0", "a-snap-push-x7k2p", "b-0"]) scene.pod(name);
     scene.service("all", validator);
     scene.api.server.put(node("a"));
@@ -162,7 +162,7 @@ describe("Discovery with source auto", () => {
   });
 
   it("lets a user's Service state the network, the port and the advertised address", async (t) => {
-    const scene = new Scene(t);
+    const scene = new PodsAndServices(t);
     scene.pod("a-0", { ...validator, "stellar-network": "futurenet" });
     scene.service("own", { ...validator, "stellar-network": "testnet" }, { name: "peer", port: 11_925 });
     assert.deepEqual(await scene.listed(), ["a-0@10.0.0.1:11925#testnet"]);
@@ -176,7 +176,7 @@ describe("Discovery with source auto", () => {
   });
 
   it("adds the Services of a custom selector to the labeled pods", async (t) => {
-    const scene = new Scene(t, { discoverySelector: "app=core" });
+    const scene = new PodsAndServices(t, { discoverySelector: "app=core" });
     scene.pod("a-0");
     scene.api.server.put(
       slice("x", [endpoint("10.1.0.1")], { labels: { app: "core" } }),
@@ -195,7 +195,7 @@ describe("Discovery with source auto", () => {
       ["anything", {}],
       ["a", {}],
     ] as const) {
-      const scene = new Scene(t);
+      const scene = new PodsAndServices(t);
       scene.provisions = false;
       scene.pod("a-0");
       scene.service(name, labels);
@@ -205,7 +205,7 @@ describe("Discovery with source auto", () => {
   });
 
   it("takes the port of a StellarNode's own Service, which needs no label", async (t) => {
-    const scene = new Scene(t);
+    const scene = new PodsAndServices(t);
     scene.pod("a-0");
     scene.service("a", {}, { name: "peer", port: 11_925 });
     scene.api.server.put(node("a"));
@@ -213,7 +213,7 @@ describe("Discovery with source auto", () => {
   });
 
   it("receives no event about other Services or their slices", async (t) => {
-    const scene = new Scene(t);
+    const scene = new PodsAndServices(t);
     scene.pod("a-0");
     scene.api.server.put(
       node("a"),
@@ -243,7 +243,7 @@ describe("Discovery with an explicit source", () => {
       endpointslices: ["x@10.1.0.1:11625#"],
     };
     for (const discoverySource of ["stellarnodes", "endpointslices"] as const) {
-      const scene = new Scene(t, { discoverySource });
+      const scene = new PodsAndServices(t, { discoverySource });
       scene.pod("a-0");
       scene.pod("b-0");
       scene.api.server.put(node("a"), slice("x", [endpoint("10.1.0.1")], { labels: validator }));
@@ -254,7 +254,7 @@ describe("Discovery with an explicit source", () => {
 
 describe("Discovery reports a change that the list does not show", () => {
   it("if a pod moves behind an advertised address", async (t) => {
-    const scene = new Scene(t);
+    const scene = new PodsAndServices(t);
     scene.pod("a-0");
     scene.api.server.put(node("a", { advertise: "203.0.113.1" }));
     const listed = await scene.listed();
@@ -265,7 +265,7 @@ describe("Discovery reports a change that the list does not show", () => {
   });
 
   it("if a validator has only a hostname", async (t) => {
-    const scene = new Scene(t);
+    const scene = new PodsAndServices(t);
     scene.api.server.put(node("a", { advertise: "external" }));
     await scene.listed();
     const before = scene.running.changes;

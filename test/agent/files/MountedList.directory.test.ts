@@ -26,7 +26,7 @@ function files(count: number, revision: string): Readonly<Record<string, string>
 }
 
 /** The loop over one directory. */
-class Scene {
+class WatchedDirectory {
   readonly log = new RecordedLog();
   readonly metrics = new RecordedMountedMetrics();
   readonly list: MountedList;
@@ -68,10 +68,10 @@ class Scene {
 
 describe("the list in a mounted directory", () => {
   let mounted: MountedDirectory;
-  const scenes: Scene[] = [];
+  const scenes: WatchedDirectory[] = [];
 
-  function open(...options: ConstructorParameters<typeof Scene>): Scene {
-    const scene = new Scene(...options);
+  function open(...options: ConstructorParameters<typeof WatchedDirectory>): WatchedDirectory {
+    const scene = new WatchedDirectory(...options);
     scenes.push(scene);
     return scene;
   }

@@ -19,7 +19,7 @@ const two = filesOf(2, "1.1");
 
 const three = filesOf(3, "1.2");
 
-class Scene {
+class ScriptedMount {
   readonly clock = new VirtualClock();
   readonly log = new RecordedLog();
   readonly metrics = new RecordedMountedMetrics();
@@ -51,10 +51,10 @@ class Scene {
 }
 
 describe("the mounted list", () => {
-  const scenes: Scene[] = [];
+  const scenes: ScriptedMount[] = [];
 
-  function open(): Scene {
-    const scene = new Scene();
+  function open(): ScriptedMount {
+    const scene = new ScriptedMount();
     scenes.push(scene);
     return scene;
   }

@@ -18,7 +18,7 @@ import { makeStored } from "../../../testkit/fixtures/makeStored.ts";
 const three = [makePeer(1), makePeer(2), makePeer(3)];
 
 /** A publisher during its term, with a dedicated API. */
-class Scene {
+class LeadingPublisher {
   readonly clock = new VirtualClock();
   readonly api = FaultyApi.inMemory(this.clock);
   readonly log = new RecordedLog();
@@ -106,10 +106,10 @@ class Scene {
   }
 }
 
-let scene = new Scene();
+let scene = new LeadingPublisher();
 
-function open(stored?: ConfigMap): Scene {
-  scene = new Scene();
+function open(stored?: ConfigMap): LeadingPublisher {
+  scene = new LeadingPublisher();
   if (stored) scene.api.server.putAs("stellar-peer-provisioner", stored);
   return scene;
 }

@@ -14,7 +14,7 @@ interface Outcome {
   readonly error: string;
 }
 
-interface SceneOptions {
+interface CoresInRolloutOptions {
   /** A variable that the first agents lack. */
   readonly omits?: string;
   /** Of the quorum set; by default Core's own. */
@@ -53,7 +53,7 @@ export class CoresInRollout implements Containers {
   /** Validators with one letter each as their names, after a minute of running. */
   static async open(
     letters: string,
-    { bare = false, connected = true, omits, schedule, threshold, ...workload }: SceneOptions = {},
+    { bare = false, connected = true, omits, schedule, threshold, ...workload }: CoresInRolloutOptions = {},
   ): Promise<CoresInRollout> {
     const scene = new CoresInRollout(threshold);
     await scene.cluster.install();

@@ -17,7 +17,7 @@ const policies = [none, mirror("CREATE", "UPDATE"), mirror("CREATE"), refuse("CR
 
 const modes = ["--restart=all", "", "--restart=outdated", "--restart"];
 
-interface World {
+interface DrawnRollout {
   readonly scene: CoresInRollout;
   readonly line: string;
   /** The network can spare any one pod, so even a forced run must not harm it. */
@@ -44,7 +44,7 @@ function reportOrganization(scene: CoresInRollout, organization: readonly string
   };
 }
 
-async function drawWorld(seed: number, random: SeededRandom): Promise<World> {
+async function drawWorld(seed: number, random: SeededRandom): Promise<DrawnRollout> {
   const hasOrganization = random.chance(0.3);
   const letters = hasOrganization ? "abcdef" : "abcde".slice(0, random.pick([3, 4, 4, 4, 4, 5]));
   const threshold = hasOrganization ? 4 : 3;
@@ -89,7 +89,7 @@ function watchRequests(
 }
 
 /** What is wrong with stopping this pod's Core now. */
-function findHarm({ organization, scene, threshold, voters }: World, pod: string): string | undefined {
+function findHarm({ organization, scene, threshold, voters }: DrawnRollout, pod: string): string | undefined {
   const left = (pods: readonly string[]): number =>
     pods.filter((one) => one !== pod && scene.core(one).running).length;
   if (voters.includes(pod) && left(voters) < threshold) return `${pod} took the quorum`;

@@ -9,7 +9,7 @@ import { openNamespace } from "../../../testkit/api/memory/openNamespace.ts";
 import { SeededRandom } from "../../../testkit/time/SeededRandom.ts";
 import { VirtualClock } from "../../../testkit/time/VirtualClock.ts";
 
-class Scene {
+class RecordedAdmissionEvents {
   readonly clock = new VirtualClock();
   readonly api = new MemoryApi({ clock: this.clock });
   readonly written: EventNote[] = [];
@@ -48,8 +48,8 @@ class Scene {
   }
 }
 
-async function withNamespaces(...names: readonly string[]): Promise<Scene> {
-  const scene = new Scene();
+async function withNamespaces(...names: readonly string[]): Promise<RecordedAdmissionEvents> {
+  const scene = new RecordedAdmissionEvents();
   for (const name of names) await openNamespace(scene.api, name);
   await scene.clock.advance(1_000);
   return scene;

@@ -32,7 +32,7 @@ export interface Crowd {
   readonly takeOvers: readonly TakeOver[];
 }
 
-export interface CrowdScene {
+export interface CrowdOptions {
   readonly server: BenchServer;
   readonly fleet: NumberedValidators;
   readonly meter: ServerMeter;
@@ -52,7 +52,7 @@ const aftermath = 3_000;
 
 /** Measures a fleet at rest for a period, then during single address changes, then kills the leader. */
 export async function measureCrowd(
-  scene: CrowdScene,
+  scene: CrowdOptions,
   { changes }: { readonly changes: number },
   say: (line: string) => void,
 ): Promise<Crowd> {
@@ -77,14 +77,14 @@ export async function measureCrowd(
   }
 }
 
-async function takeOver({ meter, ownBytes }: CrowdScene, crowd: AgentCrowd): Promise<TakeOver> {
+async function takeOver({ meter, ownBytes }: CrowdOptions, crowd: AgentCrowd): Promise<TakeOver> {
   const from = await meter.read();
   const seconds = await crowd.takeOver();
   return { seconds, requests: rates(from, await meter.read(), ownBytes).requests };
 }
 
 async function change(
-  { fleet, meter, ownBytes, agents }: CrowdScene,
+  { fleet, meter, ownBytes, agents }: CrowdOptions,
   crowd: AgentCrowd,
   rest: readonly Rates[],
   round: number,

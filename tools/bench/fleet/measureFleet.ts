@@ -3,7 +3,7 @@ import { AuditLog } from "../../../testkit/api/control-plane/AuditLog.ts";
 import type { Figure } from "../../report/Figure.ts";
 import { type BenchServer, onServer } from "../server/openServer.ts";
 import { changeFigures, restFigures } from "./fleetFigures.ts";
-import { type CrowdScene, measureCrowd } from "./measureCrowd.ts";
+import { type CrowdOptions, measureCrowd } from "./measureCrowd.ts";
 import { measurePlain } from "./measurePlain.ts";
 import { ServerMeter } from "./ServerMeter.ts";
 import { simulateFleet } from "./simulateFleet.ts";
@@ -49,7 +49,7 @@ export async function measureFleet(
 function onFleet(
   controlPlane: string,
   agents: number,
-  work: (scene: CrowdScene) => Promise<void>,
+  work: (scene: CrowdOptions) => Promise<void>,
 ): Promise<void> {
   const measure = async (server: BenchServer): Promise<void> => {
     const meter = new ServerMeter(server);

@@ -14,7 +14,7 @@ const control = await useControlPlane(import.meta.url);
 let scenes = 0;
 
 /** A reflector on a dedicated namespace with one ConfigMap. It reaches the server through a proxy that can fail. */
-class Scene {
+class ProxiedReflector {
   readonly proxy: FaultyProxy;
   readonly reflector: Reflector<KubeObject>;
   /** The fewest objects that the reflector held at any change. */
@@ -53,9 +53,9 @@ class Scene {
     this.#running = this.reflector.run(this.#stop.signal).catch(() => undefined);
   }
 
-  static async open(test: TestContext): Promise<Scene> {
+  static async open(test: TestContext): Promise<ProxiedReflector> {
     const namespace = await control.namespace(`reflected-${(scenes += 1)}`);
-    const scene = new Scene(namespace, await FaultyProxy.open(control));
+    const scene = new ProxiedReflector(namespace, await FaultyProxy.open(control));
     test.after(async () => scene.#close());
     await scene.shows(await scene.add());
     scene.smallest = Infinity;
@@ -102,7 +102,7 @@ const options = { skip: control.skip, concurrency: true };
 
 describe("Reflector on a real API server that is hard to reach", options, () => {
   it("renews its watch without a failure or a new list, all over one connection", async (test) => {
-    const scene = await Scene.open(test);
+    const scene = await ProxiedReflector.open(test);
     await eventually("three watches ended in good order", longPatience, () => scene.asked("watch") >= 4);
     assert.equal(scene.asked("list"), 1);
     assert.equal(scene.proxy.handshakes, 1);
@@ -118,7 +118,7 @@ describe("Reflector on a real API server that is hard to reach", options, () => 
   ];
   for (const [name, fault] of troubles)
     it(`keeps its content during ${name}, reports it once, and catches up without a new list`, async (test) => {
-      const scene = await Scene.open(test);
+      const scene = await ProxiedReflector.open(test);
       const { reflector, proxy, said } = scene;
       const before = reflector.items().size;
       const requests = proxy.requests.length;
@@ -135,7 +135,7 @@ describe("Reflector on a real API server that is hard to reach", options, () => 
     });
 
   it("lists again after its version expired, and loses nothing", async (test) => {
-    const scene = await Scene.open(test);
+    const scene = await ProxiedReflector.open(test);
     const expired = JSON.stringify({ kind: "Status", code: 410, reason: "Expired", message: "too old" });
     let left = 2;
     scene.proxy.fault = ({ path }) =>
@@ -150,7 +150,7 @@ describe("Reflector on a real API server that is hard to reach", options, () => 
 
   // reflector/Reflector.test.ts checks in virtual time that it then waits that long.
   it("learns the Retry-After of a refused watch, and catches up afterwards", async (test) => {
-    const scene = await Scene.open(test);
+    const scene = await ProxiedReflector.open(test);
     const { proxy } = scene;
     // The watch ends by itself. Cutting it would be the first failure, and only that one is reported.
     proxy.fault = () => ({ status: 429, headers: { "retry-after": "4" } });
@@ -161,7 +161,7 @@ describe("Reflector on a real API server that is hard to reach", options, () => 
   });
 
   it("replaces a watch that never sends anything, and grows old meanwhile", async (test) => {
-    const scene = await Scene.open(test);
+    const scene = await ProxiedReflector.open(test);
     const { proxy, reflector, said } = scene;
     proxy.fault = () => ({ status: 200, headers: { "content-type": "application/json" }, open: true });
     await eventually("the silence is noticed", longPatience, () => said.includes("failed 0 Timeout"));

@@ -10,7 +10,7 @@ import { FakeNetwork } from "../../../../testkit/core/fake/FakeNetwork.ts";
 const passphrase = "Test SDF Network ; September 2015";
 
 /** A network of fake Cores that share a clock and serve HTTP. */
-class Scene {
+class ServingCores {
   readonly clock = new VirtualClock();
   readonly network = new FakeNetwork();
   readonly cores: FakeCore[] = [];
@@ -53,11 +53,11 @@ function hasCause(code: string): (error: Error) => boolean {
 }
 
 describe("a fake Core over HTTP", () => {
-  let scene = new Scene();
+  let scene = new ServingCores();
 
   afterEach(async () => {
     await scene.end();
-    scene = new Scene();
+    scene = new ServingCores();
   });
 
   it("refuses connections until it is started, and again once it is stopped", async () => {

@@ -30,7 +30,7 @@ describe("planAccountChecks", () => {
   });
 });
 
-class Scene {
+class RunningAccountCheck {
   readonly clock = new VirtualClock();
   readonly log = new RecordedLog();
   readonly events: EventNote[] = [];
@@ -84,7 +84,7 @@ class Scene {
 
 describe("AccountCheck", () => {
   it("asks for each account of enabled namespaces once in ten minutes", async () => {
-    const scene = new Scene();
+    const scene = new RunningAccountCheck();
     await scene.clock.advance(1_150_000);
     assert.deepEqual(
       scene.asked.map((line) => line.split(" ")[1]),
@@ -96,7 +96,7 @@ describe("AccountCheck", () => {
   });
 
   it("reports a missing account once, on each of its pods, and reports its return", async () => {
-    const scene = new Scene({ v: 404 });
+    const scene = new RunningAccountCheck({ v: 404 });
     await scene.clock.advance(200_000);
     assert.equal(scene.log.about("provision.account").length, 1);
     assert.deepEqual(
@@ -114,7 +114,7 @@ describe("AccountCheck", () => {
   });
 
   it("does not treat an error as a missing account, and reports it once", async () => {
-    const scene = new Scene({ v: 403, w: 403 });
+    const scene = new RunningAccountCheck({ v: 403, w: 403 });
     await scene.clock.advance(100_000);
     assert.deepEqual(scene.log.about("provision.account"), []);
     assert.equal(scene.log.about("provision.failed").length, 1);
