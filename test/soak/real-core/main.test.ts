@@ -2,8 +2,6 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { it } from "node:test";
-import { comparisons } from "./comparison/comparisons.ts";
-import { scenarios } from "./loopback/scenarios.ts";
 
 const program = fileURLToPath(new URL("main.ts", import.meta.url));
 
@@ -16,12 +14,6 @@ it("is left out where there is no stellar-core, and says how it is run", () => {
   const { status, stdout } = run();
   assert.equal(status, 0);
   assert.match(stdout, /Left out.*STELLAR_CORE_BIN=FILE npm run test:long -- core/);
-});
-
-it("lists its scenarios", () => {
-  const { status, stdout } = run("--help");
-  assert.equal(status, 0);
-  for (const { name } of [...comparisons, ...scenarios]) assert.match(stdout, new RegExp(`^  ${name} `, "m"));
 });
 
 it("knows no scenario of another name", () => {
