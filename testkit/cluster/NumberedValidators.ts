@@ -8,7 +8,9 @@ import { neverAborted } from "../api/neverAborted.ts";
 import { SliceController } from "./SliceController.ts";
 import { podOf, runningPod, serviceOf } from "./workloads.ts";
 
-/** Validators v0, v1 and so on as agents see them: StellarNodes, and the slices of a Service for each. No pod exists. */
+/**
+ * Validators v0, v1 and so on as agents see them: StellarNodes, and the slices of a Service for each. No pod exists.
+ */
 export class NumberedValidators {
   /** If no endpoint names a pod, every agent is a candidate, as in a fleet of up to seven. */
   namesPods = true;

@@ -64,9 +64,9 @@ function withLocalPorts(service: Service): Service {
 }
 
 /**
- * Stands in for the operator: it gives each StellarNode a pod and a running Core, and shows the pod in the slices of all
- * Services that select it. A suspended node has neither pod, Core nor endpoints, and a deleted pod is replaced. With the
- * kind StatefulSet, it makes the first pod of each StatefulSet instead.
+ * Stands in for the operator: it gives each StellarNode a pod and a running Core, and shows the pod in the slices of
+ * all Services that select it. A suspended node has neither pod, Core nor endpoints, and a deleted pod is replaced.
+ * With the kind StatefulSet, it makes the first pod of each StatefulSet instead.
  */
 export class Operator {
   readonly #api: KubeApi;

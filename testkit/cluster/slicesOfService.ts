@@ -41,9 +41,9 @@ function inChunks(pods: readonly ClusterPod[]): readonly (readonly ClusterPod[])
 }
 
 /**
- * The EndpointSlices that Kubernetes makes for a Service with a selector, named SERVICE-x1 and up. They have its labels.
- * Pods with different ports are in different slices, and a Service without pods has an empty one (Kubernetes 1.37,
- * endpointslice/reconciler.go).
+ * The EndpointSlices that Kubernetes makes for a Service with a selector, named SERVICE-x1 and up. They have its
+ * labels. Pods with different ports are in different slices, and a Service without pods has an empty one (Kubernetes
+ * 1.37, endpointslice/reconciler.go).
  */
 export function slicesOfService(service: Service, pods: readonly ClusterPod[]): readonly EndpointSlice[] {
   const { labels: own, name = "", namespace = "" } = service.metadata;

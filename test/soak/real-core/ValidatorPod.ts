@@ -104,7 +104,9 @@ export class ValidatorPod {
     this.startAgent();
   }
 
-  /** Ends the agent and Core gracefully. What starts next is a new pod on the same host, and the API shows no change. */
+  /**
+   * Ends the agent and Core gracefully. What starts next is a new pod on the same host, and the API shows no change.
+   */
   async stop(): Promise<void> {
     const { host } = this.#current;
     this.#pod = { host, uid: randomUUID() };

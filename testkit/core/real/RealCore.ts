@@ -233,7 +233,9 @@ export class RealCore implements LocalCore {
     return (await this.logged(/to a node we're already connected to/)).length;
   }
 
-  /** The body of its answer to an admin command, past the recorder. Empty if a Core that stops closes the connection. */
+  /**
+   * The body of its answer to an admin command, past the recorder. Empty if a Core that stops closes the connection.
+   */
   async #ask(command: string, withinMs = answerWithinMs): Promise<string> {
     const { httpPort: port, publicHttp } = this.#configuration;
     const host = publicHttp ? this.host.ip : "127.0.0.1";

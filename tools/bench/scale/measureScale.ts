@@ -43,7 +43,10 @@ async function moveEndpoint(
   await api.patch(slice, { type: "json", body }, call);
 }
 
-/** Writes the slices of the provisioner's two Services for so many pods. These state their network, as no probe reaches them. */
+/**
+ * Writes the slices of the provisioner's two Services for so many pods. These state their network, as no probe reaches
+ * them.
+ */
 async function listValidators({ api }: BenchServer, count: number): Promise<void> {
   const labels = { "stellar.org/node-type": "Validator", "stellar-network": "testnet" };
   const bare = range(count).map((index) => {
@@ -74,8 +77,9 @@ function unrelatedSlice(slice: number, moves = 0): KubeObject {
 }
 
 /**
- * Changes unrelated slices at an even pace, and returns the changes a second that the server accepted. It replaces whole
- * slices and clears their managed fields, because patches and field tracking cost the server several times as much.
+ * Changes unrelated slices at an even pace, and returns the changes a second that the server accepted. It replaces
+ * whole slices and clears their managed fields, because patches and field tracking cost the server several times as
+ * much.
  */
 async function churn({ api }: BenchServer, seconds: number): Promise<number> {
   const { changesPerSecond, changing } = unrelated;
@@ -174,7 +178,9 @@ async function measureChanges(
   return times;
 }
 
-/** Whether an agent's cost follows the validators and not the cluster, and the size of a change and not of the fleet. */
+/**
+ * Whether an agent's cost follows the validators and not the cluster, and the size of a change and not of the fleet.
+ */
 export async function measureScale(
   { churnSeconds }: { readonly churnSeconds: number },
   binaries: string,

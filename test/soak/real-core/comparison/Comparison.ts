@@ -3,7 +3,8 @@ import type { RoutedNetwork } from "./RoutedNetwork.ts";
 
 /**
  * Plays one side of a comparison in a new network for each run, and resolves with the results in the order of runs.
- * `weight` says for how many ordinary networks the start of one of these counts: the next network waits that much longer.
+ * `weight` says for how many ordinary networks the start of one of these counts: the next network waits that much
+ * longer.
  */
 export type Repeat = <Result>(
   side: string,

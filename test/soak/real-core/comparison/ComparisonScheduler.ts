@@ -13,7 +13,9 @@ interface ComparisonSchedulerOptions extends Omit<RoutedNetworkOptions, "number"
 /** Milliseconds between the starts of two ordinary networks. Starting is most of their work. */
 const apart = 2_500;
 
-/** No network starts while the others use more than this share of the processors. On a busy machine, times mean nothing. */
+/**
+ * No network starts while the others use more than this share of the processors. On a busy machine, times mean nothing.
+ */
 const mostWorkload = 0.5;
 
 /** Networks that run at a time, with about ten Cores each. */

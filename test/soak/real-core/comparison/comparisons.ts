@@ -9,9 +9,9 @@ import { atRest, inboundFull, preferredOnly } from "./scenarios/restraint.ts";
 import { rollingRestart } from "./scenarios/rollingRestart.ts";
 
 /**
- * All comparisons, in the order in which their networks start. The one that needs the most processor time has the machine
- * first. Then come the longest, and then those in which a second matters, so that they are measured while no other
- * network starts.
+ * All comparisons, in the order in which their networks start. The one that needs the most processor time has the
+ * machine first. Then come the longest, and then those in which a second matters, so that they are measured while no
+ * other network starts.
  */
 export const comparisons: readonly Comparison[] = [
   besideNeighbors,
