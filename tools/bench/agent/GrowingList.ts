@@ -15,6 +15,18 @@ import { fleetAddress } from "../../../testkit/cluster/NumberedValidators.ts";
 /** Has the name and address that a NumberedValidators gives it, so that mounted list and API server agree. */
 const validator = (index: number) => makeValidator(index, { ip: fleetAddress(index, 0) });
 
+/** Starts each Core when it is first dialed. Adding thousands of Cores to a fake network takes minutes. */
+class LazyNetwork extends FakeNetwork {
+  readonly unstarted = new Map<string, () => void>();
+
+  override connect(core: CoreModel, address: string): void {
+    const start = this.unstarted.get(address);
+    this.unstarted.delete(address);
+    start?.();
+    super.connect(core, address);
+  }
+}
+
 /** A mounted list that can grow, with a fake Core for the agent and a plain HTTP endpoint for the reloader. */
 export class GrowingList {
   /** The agent's validator. */
@@ -39,7 +51,7 @@ export class GrowingList {
   /** Starts with `listed` validators in the list, and `more` that are running but not yet listed. */
   static async open(directory: string, listed: number, more: number, own = 0): Promise<GrowingList> {
     // Only a few Cores are connected at first, so two are enough to close ledgers.
-    const network = new FakeNetwork({ quorum: 2 });
+    const network = new LazyNetwork({ quorum: 2 });
     const options = (index: number) => ({
       clock,
       network,
@@ -51,7 +63,8 @@ export class GrowingList {
     // A member that is not listed or not identified would put the agent on a budget of two dials.
     const core = new FakeCore({ ...options(own), quorumSet: { threshold: 1, members: [`v${own}`] } });
     for (let index = 0; index < listed + more; index += 1)
-      if (index !== own) new CoreModel(options(index)).start();
+      if (index !== own)
+        network.unstarted.set(options(index).address, () => new CoreModel(options(index)).start());
     await core.start();
     const scene = new GrowingList(directory, core, listed, own);
     scene.#server.listen(0, "127.0.0.1");

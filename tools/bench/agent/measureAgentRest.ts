@@ -25,10 +25,10 @@ export async function measureAgentRest(
   hold?: Promise<unknown>,
 ): Promise<Rest & { readonly connections: number }> {
   const pod = fleet.pods(validators).at(role === "leader" ? 0 : -1) ?? "";
-  const scene = await GrowingList.open(directory, validators, 0, Number(/\d+/.exec(pod)?.[0]));
+  const list = await GrowingList.open(directory, validators, 0, Number(/\d+/.exec(pod)?.[0]));
   const healthPort = await freePort();
-  const place = { kubeconfig, directory, healthPort, coreUrl: scene.url, maxDialedPeers };
-  const program = await agentProgram({ ...scene.own, ...place });
+  const place = { kubeconfig, directory, healthPort, coreUrl: list.url, maxDialedPeers };
+  const program = await agentProgram({ ...list.own, ...place });
   const events: string[] = [];
   program.onLine((line) => events.push((JSON.parse(line) as { readonly event: string }).event));
   try {
@@ -45,6 +45,6 @@ export async function measureAgentRest(
     return { ...rest, connections };
   } finally {
     await program.stop();
-    await scene.close();
+    await list.close();
   }
 }
