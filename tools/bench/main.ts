@@ -20,7 +20,7 @@ Builds what it needs, measures, and prints each part's figures. At the end it wr
 docs/performance.md, which leave out every figure with fewer than ${leastSamples} samples. Each part is saved in
 ${resultsPath} when it ends. A part that fails does not stop the others; the exit code is then 1.
 
-The usual parts take about 18 minutes on two idle cores:
+The usual parts take about 20 minutes on two idle cores:
 
   connect     from a slice's change to an authenticated connection in each Core, on a real API server
   agent       the agent beside bare Node and prometheus-config-reloader: start, memory, processor time (Linux)
