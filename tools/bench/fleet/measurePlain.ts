@@ -2,7 +2,7 @@ import { setTimeout as pass } from "node:timers/promises";
 import { eventually } from "../../../testkit/time/eventually.ts";
 import { Program } from "../measure/Program.ts";
 import { rates, type Rates } from "./ServerMeter.ts";
-import type { CrowdScene } from "./measureCrowd.ts";
+import type { CrowdOptions } from "./measureCrowd.ts";
 
 /** GETs per period. Two cores can serve about twice as many. */
 const most = 5_000;
@@ -16,7 +16,7 @@ export interface Plain {
 }
 
 /** Measures the plain pattern: each pod lists the validators and gets each one every 30 s. */
-export async function measurePlain(scene: CrowdScene): Promise<Plain> {
+export async function measurePlain(scene: CrowdOptions): Promise<Plain> {
   const { server, meter, ownBytes, agents } = scene;
   const pods = Math.max(1, Math.min(agents, Math.floor(most / agents)));
   const flags = [`--kubeconfig=${server.kubeconfig}`, `--count=${pods}`];
