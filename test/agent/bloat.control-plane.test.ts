@@ -119,76 +119,81 @@ describe("an agent while a tenant creates huge objects", { skip: control.skip },
     await rm(directory, { recursive: true, force: true });
   });
 
-  it("sees the other validators despite dozens of StellarNodes of 1.5 MB", async () => {
-    const note = "x".repeat(largest);
-    for (let number = 0; number < 60; number += 1)
-      await server.admin.create(
-        node(`fat-${number}`, { nodeType: "Validator", network: "testnet", note }),
-        call,
-      );
-    await sees("sixty nodes of 1.5 MB, by watches");
-  });
-
-  it("sees the other validators despite StellarNodes with network names of 200 KB", async () => {
-    const names = Array.from({ length: longNames }, (_, number) => `long-${number}`);
-    const network = "n".repeat(200_000);
-    for (let from = 0; from < names.length; from += 20)
-      await Promise.all(
-        names
-          .slice(from, from + 20)
-          .map((name) => server.admin.create(node(name, { nodeType: "Validator", network }), call)),
-      );
-    await sees(`${longNames} nodes with names of 200 KB`);
-    assert.ok(agent.logged("object.dropped").length >= longNames);
-    for (let from = 0; from < names.length; from += 20)
-      await Promise.all(
-        names
-          .slice(from, from + 20)
-          .map((name) => server.admin.delete({ ...node(name, {}), namespace: tenant, name }, call)),
-      );
-  });
-
-  it("sees the other validators despite a node with far too many values", async () => {
-    const values = Array.from({ length: 400_000 }, () => ({}));
-    // Bypass our own client, which would reject this response.
-    const { status } = await callServer({
-      ...control,
-      method: "POST",
-      path: `/apis/stellar.org/v1alpha1/namespaces/${tenant}/stellarnodes`,
-      body: node("full", { nodeType: "Validator", network: "testnet", values }),
+  it("keeps its view as they pile up, and after a restart", async (context) => {
+    await context.test("sees the other validators despite dozens of StellarNodes of 1.5 MB", async () => {
+      const note = "x".repeat(largest);
+      for (let number = 0; number < 60; number += 1)
+        await server.admin.create(
+          node(`fat-${number}`, { nodeType: "Validator", network: "testnet", note }),
+          call,
+        );
+      await sees("sixty nodes of 1.5 MB, by watches");
     });
-    assert.equal(status, 201);
-    await sees("a node of 400,000 values");
-    for (let generation = 0; generation < 3; generation += 1) {
-      const body = JSON.stringify({ spec: { generation } });
-      await control.kubectl(["patch", "stellarnode", "full", "-n", tenant, "--type=merge", "-p", body]);
-    }
-    await sees("and that changes again and again");
-    const logged = agent.logged("object.dropped").filter(({ msg }) => msg.includes("/full: "));
-    assert.equal(logged.length, 1);
-    assert.deepEqual(agent.logged("discovery.failed"), []);
-  });
 
-  it("sees the other validators despite an EndpointSlice of nine megabytes", async () => {
-    const metadata = { namespace: tenant, name: "wide", labels: { "kubernetes.io/service-name": "wide" } };
-    const targetRef = { kind: "Pod", name: "wide-0", uid: "<".repeat(largest) };
-    const slice = {
-      apiVersion: "discovery.k8s.io/v1",
-      kind: "EndpointSlice",
-      metadata,
-      addressType: "IPv4",
-      ports: [{ name: "peer", port: 11625, protocol: "TCP" }],
-      endpoints: [{ addresses: ["10.9.9.9"], targetRef }],
-    };
-    await server.admin.create(slice, call);
-    await sees("a slice of nine megabytes");
-  });
+    await context.test(
+      "sees the other validators despite StellarNodes with network names of 200 KB",
+      async () => {
+        const names = Array.from({ length: longNames }, (_, number) => `long-${number}`);
+        const network = "n".repeat(200_000);
+        for (let from = 0; from < names.length; from += 20)
+          await Promise.all(
+            names
+              .slice(from, from + 20)
+              .map((name) => server.admin.create(node(name, { nodeType: "Validator", network }), call)),
+          );
+        await sees(`${longNames} nodes with names of 200 KB`);
+        assert.ok(agent.logged("object.dropped").length >= longNames);
+        for (let from = 0; from < names.length; from += 20)
+          await Promise.all(
+            names
+              .slice(from, from + 20)
+              .map((name) => server.admin.delete({ ...node(name, {}), namespace: tenant, name }, call)),
+          );
+      },
+    );
 
-  it("starts and sees all validators among all these objects", async () => {
-    await agent.stop();
-    await group?.close();
-    await start("second");
-    await sees("restarted");
-    assert.deepEqual(agent.logged("discovery.failed"), []);
+    await context.test("sees the other validators despite a node with far too many values", async () => {
+      const values = Array.from({ length: 400_000 }, () => ({}));
+      // Bypass our own client, which would reject this response.
+      const { status } = await callServer({
+        ...control,
+        method: "POST",
+        path: `/apis/stellar.org/v1alpha1/namespaces/${tenant}/stellarnodes`,
+        body: node("full", { nodeType: "Validator", network: "testnet", values }),
+      });
+      assert.equal(status, 201);
+      await sees("a node of 400,000 values");
+      for (let generation = 0; generation < 3; generation += 1) {
+        const body = JSON.stringify({ spec: { generation } });
+        await control.kubectl(["patch", "stellarnode", "full", "-n", tenant, "--type=merge", "-p", body]);
+      }
+      await sees("and that changes again and again");
+      const logged = agent.logged("object.dropped").filter(({ msg }) => msg.includes("/full: "));
+      assert.equal(logged.length, 1);
+      assert.deepEqual(agent.logged("discovery.failed"), []);
+    });
+
+    await context.test("sees the other validators despite an EndpointSlice of nine megabytes", async () => {
+      const metadata = { namespace: tenant, name: "wide", labels: { "kubernetes.io/service-name": "wide" } };
+      const targetRef = { kind: "Pod", name: "wide-0", uid: "<".repeat(largest) };
+      const slice = {
+        apiVersion: "discovery.k8s.io/v1",
+        kind: "EndpointSlice",
+        metadata,
+        addressType: "IPv4",
+        ports: [{ name: "peer", port: 11625, protocol: "TCP" }],
+        endpoints: [{ addresses: ["10.9.9.9"], targetRef }],
+      };
+      await server.admin.create(slice, call);
+      await sees("a slice of nine megabytes");
+    });
+
+    await context.test("starts and sees all validators among all these objects", async () => {
+      await agent.stop();
+      await group?.close();
+      await start("second");
+      await sees("restarted");
+      assert.deepEqual(agent.logged("discovery.failed"), []);
+    });
   });
 });

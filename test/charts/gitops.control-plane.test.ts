@@ -33,6 +33,10 @@ describe("the chart, kept up to date by", { skip: control.skip }, () => {
   const differences = async (...more: readonly string[]): Promise<string> =>
     control.kubectl(["diff", ...more, "-n", namespace, "-f", "-"], manifest);
   const serverSide = ["--server-side", "--force-conflicts", "--field-manager=tried"];
+  let installed: Promise<void> | undefined;
+  /** Installs the release once, for the tests that upgrade it. */
+  const installWithHelm = (): Promise<void> =>
+    (installed ??= control.helm(["install", release, chart, "-n", namespace, ...set]).then(trust));
 
   before(async () => {
     if (control.skip) return;
@@ -51,8 +55,7 @@ describe("the chart, kept up to date by", { skip: control.skip }, () => {
   });
 
   it("helm upgrade, with --reuse-values and with --reset-then-reuse-values, has no difference afterwards", async () => {
-    await control.helm(["install", release, chart, "-n", namespace, ...set]);
-    await trust();
+    await installWithHelm();
     for (const reuse of ["--reuse-values", "--reset-then-reuse-values"]) {
       await control.helm(["upgrade", release, chart, "-n", namespace, reuse]);
       assert.equal(await differences(...serverSide), "", reuse);
@@ -61,6 +64,7 @@ describe("the chart, kept up to date by", { skip: control.skip }, () => {
   });
 
   it("Flux, whose forced upgrade takes fields from others, has no difference afterwards", async () => {
+    await installWithHelm();
     const edit = ["-n", namespace, "scale", "deployment", release, "--replicas=5"];
     await control.kubectl(edit);
     await control.helm([
@@ -78,6 +82,7 @@ describe("the chart, kept up to date by", { skip: control.skip }, () => {
   });
 
   it("Flux, whose forced upgrade replaces objects, has no difference afterwards but for the caBundle, which the webhook writes again", async () => {
+    await installWithHelm();
     await control.kubectl(["-n", namespace, "scale", "deployment", release, "--replicas=5"]);
     await control.helm([
       "upgrade",

@@ -3,7 +3,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import { after, describe, it } from "node:test";
+import { after, before, describe, it } from "node:test";
 import { fileURLToPath } from "node:url";
 import { useControlPlane } from "../../testkit/api/control-plane/useControlPlane.ts";
 import { renderChart } from "./renderChart.ts";
@@ -24,14 +24,34 @@ describe("the chart, installed on a real API server", { skip: control.skip }, ()
     return text.split("\n").filter((line) => line !== "");
   };
   let namespace = "";
+  /** The objects that an uninstall or a rollback leaves. */
+  const kept = (): string[] =>
+    ["validatingadmissionpolicy", "validatingadmissionpolicybinding"].map(
+      (kind) => `${kind}.admissionregistration.k8s.io/stellar-peers-lease-watch.${namespace}.${release}`,
+    );
+
+  let installed: Promise<string> | undefined;
+  /** Installs this chart once, and resolves with its notes. */
+  const install = (): Promise<string> =>
+    (installed ??= control.helm(["install", release, chart, "-n", namespace, ...set]));
+
+  let installedOlder: Promise<string> | undefined;
+  /** Installs the older chart once. Its tests end with a rollback to it. */
+  const installOlder = (): Promise<string> => {
+    const known = values.flatMap((value) => ["--set", value]);
+    return (installedOlder ??= control.helm(["install", release, older, "-n", namespace, ...known]));
+  };
+
+  before(async () => {
+    if (!control.skip) namespace = await control.namespace("release");
+  });
 
   after(async () => {
     if (!control.skip) await control.helm(["uninstall", release, "-n", namespace, "--ignore-not-found"]);
   });
 
   it("is accepted whole, and says what to do next", async () => {
-    namespace = await control.namespace("release");
-    const notes = await control.helm(["install", release, chart, "-n", namespace, ...set]);
+    const notes = await install();
     assert.match(
       notes,
       /kubectl label namespace NAMESPACE peer-discovery\.stellar\.org\/injection=enabled nobody=here/,
@@ -63,6 +83,7 @@ describe("the chart, installed on a real API server", { skip: control.skip }, ()
   });
 
   it("is what `helm template | kubectl apply` makes", async () => {
+    await install();
     const { text } = await renderChart(control, { release, namespace, values });
     const args = ["apply", "--server-side", "--dry-run=server", "--field-manager=other", "--force-conflicts"];
     await control.kubectl([...args, "-n", namespace, "-f", "-"], text);
@@ -74,6 +95,7 @@ describe("the chart, installed on a real API server", { skip: control.skip }, ()
   });
 
   it("is upgraded to other values and rolled back", async () => {
+    await install();
     const replicas = async (): Promise<string> =>
       control.kubectl(["get", "deployment", release, "-n", namespace, "-o", "jsonpath={.spec.replicas}"]);
     const before = await owned();
@@ -85,17 +107,13 @@ describe("the chart, installed on a real API server", { skip: control.skip }, ()
   });
 
   it("is gone when it is uninstalled, but for what keeps the server watching Leases", async () => {
+    await install();
     await control.helm(["uninstall", release, "-n", namespace]);
-    const kept = `stellar-peers-lease-watch.${namespace}.${release}`;
-    assert.deepEqual(await owned(), [
-      `validatingadmissionpolicy.admissionregistration.k8s.io/${kept}`,
-      `validatingadmissionpolicybinding.admissionregistration.k8s.io/${kept}`,
-    ]);
+    assert.deepEqual(await owned(), kept());
   });
 
   it("replaces an older release, with the same result as a new installation", async () => {
-    const known = values.flatMap((value) => ["--set", value]);
-    await control.helm(["install", release, older, "-n", namespace, ...known]);
+    await installOlder();
     const before = await owned();
     assert.ok(before.length >= 12, before.join(" "));
     await control.helm(["upgrade", release, chart, "-n", namespace, ...set]);
@@ -116,11 +134,12 @@ describe("the chart, installed on a real API server", { skip: control.skip }, ()
     const hooks = objects.filter(({ metadata }) => metadata.annotations?.["helm.sh/hook"]).length;
     assert.equal(after.length, objects.length - hooks);
     await control.helm(["rollback", release, "1", "-n", namespace]);
-    assert.deepEqual(await owned(), before);
+    assert.deepEqual(new Set(await owned()), new Set([...before, ...kept()]));
   });
 
   for (const reuse of ["--reuse-values", "--reset-then-reuse-values"])
     it(`takes an older release's values with ${reuse}, and its own defaults for what they lack`, async () => {
+      await installOlder();
       // With --reuse-values, an older default counts as set by the user.
       const chosen = ["global.imageRegistry=registry.example", "networkPolicy.enabled=true"];
       const changes = chosen.flatMap((value) => ["--set", value]);

@@ -94,65 +94,73 @@ describe("all objects of the cluster, before and after", { skip: control.skip },
     await rm(directory, { recursive: true, force: true });
   });
 
-  it("an installation that served a validator leaves it, its copy and its rights, and what the README names", async () => {
-    assert.deepEqual(initial, []);
-    await install();
-    await start();
-    const pod = {
-      apiVersion: "v1",
-      kind: "Pod",
-      metadata: { namespace: validators, name: "v0", labels: { [labels.nodeType]: "Validator" } },
-      spec: { nodeName: "node", containers: [{ name: "core", image: "registry.example/core:1" }] },
-    };
-    await eventually("a pod is injected", patience, async () => {
-      const made: KubeObject = await plane.api.create<KubeObject>(pod, {
-        signal: AbortSignal.timeout(10_000),
-        dryRun: true,
-      });
-      return made.metadata.labels?.[labels.injected] === "true";
-    });
-    await plane.api.create(pod, { signal: AbortSignal.timeout(10_000) });
-    const provisioned = [
-      "ClusterRoleBinding FULLNAME-agent:VALIDATORS",
-      "ConfigMap VALIDATORS/stellar-peers",
-      "RoleBinding SYSTEM/FULLNAME-agent:VALIDATORS",
-      "RoleBinding VALIDATORS/FULLNAME-agent-events",
-      "Service VALIDATORS/stellar-validators",
-    ];
-    await eventually("all is provisioned", patience, async () => {
-      const present = await everything();
-      return provisioned.every((one) => present.includes(one));
-    });
-    await uninstall();
-    assert.deepEqual(await everything(), [...kept, ...provisioned, "Pod VALIDATORS/v0"].toSorted());
-  });
+  it("differ only as the README says, after each of two ways to uninstall", async (context) => {
+    await context.test(
+      "an installation that served a validator leaves it, its copy and its rights, and what the README names",
+      async () => {
+        assert.deepEqual(initial, []);
+        await install();
+        await start();
+        const pod = {
+          apiVersion: "v1",
+          kind: "Pod",
+          metadata: { namespace: validators, name: "v0", labels: { [labels.nodeType]: "Validator" } },
+          spec: { nodeName: "node", containers: [{ name: "core", image: "registry.example/core:1" }] },
+        };
+        await eventually("a pod is injected", patience, async () => {
+          const made: KubeObject = await plane.api.create<KubeObject>(pod, {
+            signal: AbortSignal.timeout(10_000),
+            dryRun: true,
+          });
+          return made.metadata.labels?.[labels.injected] === "true";
+        });
+        await plane.api.create(pod, { signal: AbortSignal.timeout(10_000) });
+        const provisioned = [
+          "ClusterRoleBinding FULLNAME-agent:VALIDATORS",
+          "ConfigMap VALIDATORS/stellar-peers",
+          "RoleBinding SYSTEM/FULLNAME-agent:VALIDATORS",
+          "RoleBinding VALIDATORS/FULLNAME-agent-events",
+          "Service VALIDATORS/stellar-validators",
+        ];
+        await eventually("all is provisioned", patience, async () => {
+          const present = await everything();
+          return provisioned.every((one) => present.includes(one));
+        });
+        await uninstall();
+        assert.deepEqual(await everything(), [...kept, ...provisioned, "Pod VALIDATORS/v0"].toSorted());
+      },
+    );
 
-  it("with namespaces unlabeled first, only the objects in the README remain, and its commands remove them", async () => {
-    await install();
-    await start();
-    await control.kubectl(["label", "namespace", validators, `${labels.injection}-`]);
-    await eventually("copy and rights are gone", patience, async () => {
-      const present = await everything();
-      return !present.some((one) =>
-        /VALIDATORS\/(stellar-peers|stellar-validators|FULLNAME)|Binding (SYSTEM\/)?FULLNAME-agent:/.test(
-          one,
-        ),
-      );
-    });
-    await uninstall();
-    assert.deepEqual(await everything(), [...kept, "Pod VALIDATORS/v0"].toSorted());
-    const names = [
-      "configmap/stellar-peers",
-      "lease/stellar-peers",
-      "lease/stellar-peers-provisioner",
-      `secret/${fullname}-ca`,
-    ];
-    await control.kubectl(["-n", system, "delete", ...names]);
-    await control.kubectl([
-      "delete",
-      "validatingadmissionpolicy,validatingadmissionpolicybinding",
-      `stellar-peers-lease-watch.${system}.${fullname}`,
-    ]);
-    assert.deepEqual(await everything(), ["Pod VALIDATORS/v0"]);
+    await context.test(
+      "with namespaces unlabeled first, only the objects in the README remain, and its commands remove them",
+      async () => {
+        await install();
+        await start();
+        await control.kubectl(["label", "namespace", validators, `${labels.injection}-`]);
+        await eventually("copy and rights are gone", patience, async () => {
+          const present = await everything();
+          return !present.some((one) =>
+            /VALIDATORS\/(stellar-peers|stellar-validators|FULLNAME)|Binding (SYSTEM\/)?FULLNAME-agent:/.test(
+              one,
+            ),
+          );
+        });
+        await uninstall();
+        assert.deepEqual(await everything(), [...kept, "Pod VALIDATORS/v0"].toSorted());
+        const names = [
+          "configmap/stellar-peers",
+          "lease/stellar-peers",
+          "lease/stellar-peers-provisioner",
+          `secret/${fullname}-ca`,
+        ];
+        await control.kubectl(["-n", system, "delete", ...names]);
+        await control.kubectl([
+          "delete",
+          "validatingadmissionpolicy,validatingadmissionpolicybinding",
+          `stellar-peers-lease-watch.${system}.${fullname}`,
+        ]);
+        assert.deepEqual(await everything(), ["Pod VALIDATORS/v0"]);
+      },
+    );
   });
 });

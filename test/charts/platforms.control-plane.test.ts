@@ -82,14 +82,15 @@ describe("on AKS, the chart", { skip: control.skip }, () => {
     ]);
 
   before(async () => {
-    if (!control.skip) namespace = await control.namespace("aks");
+    if (control.skip) return;
+    namespace = await control.namespace("aks");
+    await control.helm(["install", release, chart, "-n", namespace, ...set("namespaceSelector.fleet=a")]);
   });
   after(async () => {
     if (!control.skip) await control.helm(["uninstall", release, "-n", namespace, "--ignore-not-found"]);
   });
 
   it("leaves the admissions enforcer nothing to add, and so is upgraded with another selector", async () => {
-    await control.helm(["install", release, chart, "-n", namespace, ...set("namespaceSelector.fleet=a")]);
     assert.equal(await enforce(release), "nothing to add");
     await control.helm(["upgrade", release, chart, "-n", namespace, ...set("namespaceSelector.fleet=b")]);
     assert.equal(await enforce(release), "nothing to add");
@@ -154,6 +155,14 @@ describe("on OpenShift, the chart's pods", { skip: control.skip }, () => {
     namespace = await control.namespace("openshift", { scc: control.prefix });
     const items = JSON.stringify({ apiVersion: "v1", kind: "List", items: constraint });
     await control.kubectl(["create", "-f", "-"], items);
+    // The constraint refuses the pods that the chart renders for other platforms.
+    const fixed = await podsOf(namespace, {});
+    await eventually("the constraint acts", patience, async () =>
+      create(fixed).then(
+        () => false,
+        (error: Error) => /must be in the ranges/.test(error.message),
+      ),
+    );
   });
   after(async () => {
     if (control.skip) return;
@@ -162,13 +171,6 @@ describe("on OpenShift, the chart's pods", { skip: control.skip }, () => {
   });
 
   it("have no user and no group of their own where it is seen, and so get the platform's", async () => {
-    const fixed = await podsOf(namespace, {});
-    await eventually("the constraint acts", patience, async () =>
-      create(fixed).then(
-        () => false,
-        (error: Error) => /must be in the ranges/.test(error.message),
-      ),
-    );
     await create(await podsOf(namespace, { apiVersions: openshift }));
   });
 

@@ -90,29 +90,37 @@ describe(
       await rm(directory, { recursive: true, force: true });
     });
 
-    it("while the first is there, Helm refuses the second with the words of the upgrade page", async () => {
-      await install(wrong);
-      await start(wrong);
-      await eventually("all is provisioned", patience, () => owned(wrong));
-      await assert.rejects(install(right), (error: Error) => {
-        assert.match(
-          error.message,
-          /exists and cannot be imported into the current release: invalid ownership metadata; annotation validation error: key "meta\.helm\.sh\/release-namespace" must equal ".*right": current value is ".*wrong"/,
-        );
-        return true;
-      });
-      await control.helm(["uninstall", fullname, "-n", right, "--ignore-not-found"]);
-    });
+    it("the chart ends up owning what the first installation provisioned", async (context) => {
+      await context.test(
+        "while the first is there, Helm refuses the second with the words of the upgrade page",
+        async () => {
+          await install(wrong);
+          await start(wrong);
+          await eventually("all is provisioned", patience, () => owned(wrong));
+          await assert.rejects(install(right), (error: Error) => {
+            assert.match(
+              error.message,
+              /exists and cannot be imported into the current release: invalid ownership metadata; annotation validation error: key "meta\.helm\.sh\/release-namespace" must equal ".*right": current value is ".*wrong"/,
+            );
+            return true;
+          });
+          await control.helm(["uninstall", fullname, "-n", right, "--ignore-not-found"]);
+        },
+      );
 
-    it("once it is gone, nothing hinders the second, which takes over what the first left", async () => {
-      await uninstall(wrong);
-      assert.ok(await owned(wrong), "copy and rights were left");
-      await install(right);
-      await start(right);
-      await eventually("all is the second's", patience, () => owned(right));
-      assert.ok(
-        replica?.process.lines.some(({ event }) => event === "provision.adopted"),
-        "it is said",
+      await context.test(
+        "once it is gone, nothing hinders the second, which takes over what the first left",
+        async () => {
+          await uninstall(wrong);
+          assert.ok(await owned(wrong), "copy and rights were left");
+          await install(right);
+          await start(right);
+          await eventually("all is the second's", patience, () => owned(right));
+          assert.ok(
+            replica?.process.lines.some(({ event }) => event === "provision.adopted"),
+            "it is said",
+          );
+        },
       );
     });
   },

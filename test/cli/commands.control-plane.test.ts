@@ -72,40 +72,63 @@ describe("the commands on a real API server, with the chart installed", { skip: 
     await control.kubectl(["patch", ...deployment, "-p", JSON.stringify(replicas)]);
   };
 
-  it("from a pod without anything to one that is injected", async () => {
-    await control.kubectl(["apply", "-f", "-"], pod(namespace, "old"));
-    assert.equal((await explain("old")).reason, "namespace-not-enabled");
+  it("follow a namespace as it is set up", async (context) => {
+    await context.test("from a pod without anything to one that is injected", async () => {
+      await control.kubectl(["apply", "-f", "-"], pod(namespace, "old"));
+      assert.equal((await explain("old")).reason, "namespace-not-enabled");
 
-    // The server's timestamps have a resolution of one second.
-    await eventually("the label is younger than the pod", patience, async () => {
-      await control.kubectl(["label", "--overwrite", "namespace", namespace, `${labels.injection}=disabled`]);
-      await control.kubectl(["label", "--overwrite", "namespace", namespace, `${labels.injection}=enabled`]);
-      return (await explain("old")).findings.some(({ code }) => code === "created-before-label");
+      // The server's timestamps have a resolution of one second.
+      await eventually("the label is younger than the pod", patience, async () => {
+        await control.kubectl([
+          "label",
+          "--overwrite",
+          "namespace",
+          namespace,
+          `${labels.injection}=disabled`,
+        ]);
+        await control.kubectl([
+          "label",
+          "--overwrite",
+          "namespace",
+          namespace,
+          `${labels.injection}=enabled`,
+        ]);
+        return (await explain("old")).findings.some(({ code }) => code === "created-before-label");
+      });
+      assert.deepEqual(
+        (await explain("old")).findings.map(({ code }) => code),
+        ["ca-bundle-empty", "webhook-not-ready", "created-before-label"],
+      );
+
+      await makeWebhookReady();
+      assert.equal((await explain("old")).reason, "created-before-label");
+
+      const manifest = pod(namespace, "new");
+      const plan = await run(
+        ["explain", "-f", "-", "--kubeconfig", control.kubeconfig, "-o", "json"],
+        manifest,
+      );
+      assert.deepEqual(
+        (JSON.parse(plan) as Explanation[]).map(({ verdict }) => verdict),
+        ["would-be-injected"],
+      );
+
+      await control.kubectl(
+        ["apply", "-f", "-"],
+        await run(["inject", "-f", "-", "--image", "agent:1"], manifest),
+      );
+      const explanation = await explain("new");
+      assert.deepEqual([explanation.verdict, explanation.mode], ["injected", "container"]);
     });
-    assert.deepEqual(
-      (await explain("old")).findings.map(({ code }) => code),
-      ["ca-bundle-empty", "webhook-not-ready", "created-before-label"],
-    );
 
-    await makeWebhookReady();
-    assert.equal((await explain("old")).reason, "created-before-label");
-
-    const manifest = pod(namespace, "new");
-    const plan = await run(
-      ["explain", "-f", "-", "--kubeconfig", control.kubeconfig, "-o", "json"],
-      manifest,
-    );
-    assert.deepEqual(
-      (JSON.parse(plan) as Explanation[]).map(({ verdict }) => verdict),
-      ["would-be-injected"],
-    );
-
-    await control.kubectl(
-      ["apply", "-f", "-"],
-      await run(["inject", "-f", "-", "--image", "agent:1"], manifest),
-    );
-    const explanation = await explain("new");
-    assert.deepEqual([explanation.verdict, explanation.mode], ["injected", "container"]);
+    await context.test("status finds the release of the namespace, and the namespace among all", async () => {
+      const { webhooks, namespaces, sources } = await status("-n", namespace);
+      assert.ok(webhooks.some(({ namespace, name }) => namespace === system && name === release));
+      assert.deepEqual(namespaces, [{ name: namespace, copy: "missing", injectedPods: 1, barePods: 1 }]);
+      assert.equal(typeof sources.endpointSlices, "number");
+      const all = await status();
+      assert.ok(all.namespaces.some(({ name, injectedPods }) => name === namespace && injectedPods === 1));
+    });
   });
 
   it("explain and inject --from-cluster report a LimitRange that the agent does not fit", async () => {
@@ -133,15 +156,6 @@ describe("the commands on a real API server, with the chart installed", { skip: 
       manifest,
     );
     assert.equal(unchanged, manifest);
-  });
-
-  it("status finds the release of the namespace, and the namespace among all", async () => {
-    const { webhooks, namespaces, sources } = await status("-n", namespace);
-    assert.ok(webhooks.some(({ namespace, name }) => namespace === system && name === release));
-    assert.deepEqual(namespaces, [{ name: namespace, copy: "missing", injectedPods: 1, barePods: 1 }]);
-    assert.equal(typeof sources.endpointSlices, "number");
-    const all = await status();
-    assert.ok(all.namespaces.some(({ name, injectedPods }) => name === namespace && injectedPods === 1));
   });
 
   it("status of a user without rights is unknown, and with the chart's viewer role, as the webhook's pod has it, lacks nothing", async () => {
@@ -180,6 +194,7 @@ describe("the commands on a real API server, with the chart installed", { skip: 
   });
 
   it("status reads the list where the release has it", async () => {
+    await control.kubectl(["label", "--overwrite", "namespace", namespace, `${labels.injection}=enabled`]);
     const data = { "peers.json": "[]", "peers.txt": "", peer_count: "0", revision: "1.1" };
     const configMap = (where: string): string =>
       JSON.stringify({

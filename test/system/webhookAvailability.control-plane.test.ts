@@ -221,13 +221,14 @@ describe("two webhook replicas, and pods created throughout", { skip: control.sk
 
   it("lose no more than those under way when one is killed, and refuse none", async () => {
     const result = await throughout(async () => {
-      const killed = replicas.get("three");
+      const [pod = ""] = replicas.keys();
+      const killed = replicas.get(pod);
       assert.ok(killed);
       killed.process.kill("SIGKILL");
       await killed.process.exited;
       // Connections still go to the killed replica until a probe fails.
       await systemClock.sleep(2000, call.signal);
-      replicas.delete("three");
+      replicas.delete(pod);
       refresh();
       await start("five");
     });

@@ -76,33 +76,38 @@ describe("pods, as the provisioner follows them", { skip: control.skip }, () => 
     api.close();
   });
 
-  it("are all kept when one pod takes nine megabytes, and that pod is trimmed like the others", async () => {
-    await create("fat", { env: [{ name: "A", value: "<".repeat(1_570_000) }] });
-    await create("slim");
-    await shows("slim");
-    await shows("fat");
-    const fat = reflector.items().get(`${namespace}/fat`);
-    assert.ok(fat && JSON.stringify(fat).length < 2_000);
-    assert.deepEqual(readServiceAccount(fat), [{ namespace, name: "default" }]);
-  });
-
-  it("are there but for one that has 750,000 values", async () => {
-    await create("full", { args: Array.from({ length: 750_000 }, () => "") });
-    await create("slim-too");
-    await shows("slim-too");
-    assert.ok(!reflector.items().has(`${namespace}/full`));
-    assert.deepEqual(
-      dropped.map(({ name }) => name),
-      ["full"],
+  it("survive huge neighbors, in a watch and in the next list", async (context) => {
+    await context.test(
+      "are all kept when one pod takes nine megabytes, and that pod is trimmed like the others",
+      async () => {
+        await create("fat", { env: [{ name: "A", value: "<".repeat(1_570_000) }] });
+        await create("slim");
+        await shows("slim");
+        await shows("fat");
+        const fat = reflector.items().get(`${namespace}/fat`);
+        assert.ok(fat && JSON.stringify(fat).length < 2_000);
+        assert.deepEqual(readServiceAccount(fat), [{ namespace, name: "default" }]);
+      },
     );
-  });
 
-  it("are there again at the next start", async () => {
-    stop.abort();
-    await running;
-    start();
-    for (const name of ["fat", "slim", "slim-too"]) await shows(name);
-    assert.equal(reflector.items().size, 3);
-    assert.deepEqual(failures, []);
+    await context.test("are there but for one that has 750,000 values", async () => {
+      await create("full", { args: Array.from({ length: 750_000 }, () => "") });
+      await create("slim-too");
+      await shows("slim-too");
+      assert.ok(!reflector.items().has(`${namespace}/full`));
+      assert.deepEqual(
+        dropped.map(({ name }) => name),
+        ["full"],
+      );
+    });
+
+    await context.test("are there again at the next start", async () => {
+      stop.abort();
+      await running;
+      start();
+      for (const name of ["fat", "slim", "slim-too"]) await shows(name);
+      assert.equal(reflector.items().size, 3);
+      assert.deepEqual(failures, []);
+    });
   });
 });

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { after, before, describe, it } from "node:test";
 import { labels } from "../../../lib/contract/names.ts";
+import { ApiError } from "../../../lib/kube/ApiError.ts";
 import { HttpKubeApi } from "../../../lib/kube/http/HttpKubeApi.ts";
 import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
 import { systemClock } from "../../../lib/runtime/Clock.ts";
@@ -33,6 +34,15 @@ describe("Discovery on a real API server", { skip: control.skip }, () => {
       return true;
     });
   const source = (): string | null => running.discovery.status().source;
+  /** Starts a new Discovery that finds `a` by its StellarNode, and `b` by its slice. */
+  const restartWithOneNode = async (): Promise<void> => {
+    await running?.stop();
+    await create(node("a", { namespace })).catch((error: unknown) => {
+      if (!(error instanceof ApiError && error.status === 409)) throw error;
+    });
+    running = new RunningDiscovery(api, systemClock);
+    await shows("a@10.0.0.1:11625", "b-0@10.0.0.2:11625");
+  };
 
   before(async () => {
     if (control.skip) return;
@@ -50,54 +60,55 @@ describe("Discovery on a real API server", { skip: control.skip }, () => {
     api.close();
   });
 
-  it("uses EndpointSlices if there are no StellarNodes", async () => {
-    await removeDefinition();
-    running = new RunningDiscovery(api, systemClock);
-    await shows("a-0@10.0.0.1:11625", "b-0@10.0.0.2:11625");
-    assert.equal(source(), "endpointslices");
-    assert.deepEqual(running.events("warn"), []);
-  });
+  it("follows the CRD of StellarNodes as it comes and goes", async (context) => {
+    await context.test("uses EndpointSlices if there are no StellarNodes", async () => {
+      await removeDefinition();
+      running = new RunningDiscovery(api, systemClock);
+      await shows("a-0@10.0.0.1:11625", "b-0@10.0.0.2:11625");
+      assert.equal(source(), "endpointslices");
+      assert.deepEqual(running.events("warn"), []);
+    });
 
-  it("uses StellarNodes after their CRD is created, and explains omissions", async () => {
-    await installStellarNode(control);
-    await create(node("a", { namespace }), node("b", { namespace, suspended: true }));
-    await shows("a@10.0.0.1:11625");
-    assert.equal(source(), "stellarnodes");
-    assert.deepEqual(
-      running.discovery.status().omissions.map(({ name, reason }) => [name, reason]),
-      [["b", "suspended"]],
-    );
-    await api.patch(
-      { apiVersion: "stellar.org/v1alpha1", kind: "StellarNode", namespace, name: "b" },
-      { type: "merge", body: { spec: { suspended: false } } },
-      call,
-    );
-    await shows("a@10.0.0.1:11625", "b@10.0.0.2:11625");
-  });
+    await context.test("uses StellarNodes after their CRD is created, and explains omissions", async () => {
+      await installStellarNode(control);
+      await create(node("a", { namespace }), node("b", { namespace, suspended: true }));
+      await shows("a@10.0.0.1:11625");
+      assert.equal(source(), "stellarnodes");
+      assert.deepEqual(
+        running.discovery.status().omissions.map(({ name, reason }) => [name, reason]),
+        [["b", "suspended"]],
+      );
+      await api.patch(
+        { apiVersion: "stellar.org/v1alpha1", kind: "StellarNode", namespace, name: "b" },
+        { type: "merge", body: { spec: { suspended: false } } },
+        call,
+      );
+      await shows("a@10.0.0.1:11625", "b@10.0.0.2:11625");
+    });
 
-  it("keeps every validator if the CRD is deleted and created again", async () => {
-    // Discovery notices only when its watch ends, so use a shorter watch.
-    await running.stop();
-    running = new RunningDiscovery(api, systemClock, { pollInterval: 5_000 });
-    await shows("a@10.0.0.1:11625", "b@10.0.0.2:11625");
-    await removeDefinition();
-    await eventually("it notices", longPatience, () => running.failing.get("StellarNode") === true);
-    // The server first deletes the objects and reports that. Their pods stay, under their own names.
-    await shows("a-0@10.0.0.1:11625", "b-0@10.0.0.2:11625");
-    await eventually("it grows old", patience, () => running.discovery.age() > 3_000);
-    assert.equal(source(), "stellarnodes");
-    await installStellarNode(control);
-    await create(node("a", { namespace, network: { Custom: "Harbour" } }));
-    await shows("a@10.0.0.1:11625", "b-0@10.0.0.2:11625");
-    assert.deepEqual(running.discovery.status().peersByNetwork, { harbour: 1, testnet: 1 });
-    assert.equal(source(), "stellarnodes");
-    await eventually("all is well", patience, () => running.failing.get("StellarNode") === false);
-    await running.stop();
-    running = new RunningDiscovery(api, systemClock);
-    await shows("a@10.0.0.1:11625", "b-0@10.0.0.2:11625");
+    await context.test("keeps every validator if the CRD is deleted and created again", async () => {
+      // Discovery notices only when its watch ends, so use a shorter watch.
+      await running.stop();
+      running = new RunningDiscovery(api, systemClock, { pollInterval: 5_000 });
+      await shows("a@10.0.0.1:11625", "b@10.0.0.2:11625");
+      await removeDefinition();
+      await eventually("it notices", longPatience, () => running.failing.get("StellarNode") === true);
+      // The server first deletes the objects and reports that. Their pods stay, under their own names.
+      await shows("a-0@10.0.0.1:11625", "b-0@10.0.0.2:11625");
+      await eventually("it grows old", patience, () => running.discovery.age() > 3_000);
+      assert.equal(source(), "stellarnodes");
+      await installStellarNode(control);
+      await create(node("a", { namespace, network: { Custom: "Harbour" } }));
+      await shows("a@10.0.0.1:11625", "b-0@10.0.0.2:11625");
+      assert.deepEqual(running.discovery.status().peersByNetwork, { harbour: 1, testnet: 1 });
+      assert.equal(source(), "stellarnodes");
+      await eventually("all is well", patience, () => running.failing.get("StellarNode") === false);
+      await restartWithOneNode();
+    });
   });
 
   it("counts a namespace exactly while its label enables it", async () => {
+    await restartWithOneNode();
     const other = await control.namespace("other");
     const label = (value: string | null): Promise<unknown> =>
       api.patch(
@@ -128,6 +139,7 @@ describe("Discovery on a real API server", { skip: control.skip }, () => {
   });
 
   it("counts only its own namespace if it may not read namespaces", async () => {
+    await restartWithOneNode();
     const away = await control.namespace("away", enabled);
     await create(
       node("d", { namespace: away }),

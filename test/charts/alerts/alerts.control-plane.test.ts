@@ -72,15 +72,26 @@ const skip = control.skip || promtool.skip;
 const rules = skip ? [] : (await readMonitoring(control)).rules;
 
 /**
- * Each test starts with a healthy webhook. To cover a new alert, cause its fault in `agent()`, `webhook` or
- * `provision`, then call `scene.after(minutes, alert)`.
+ * Each test starts with a healthy webhook. To cover a new alert, add an `itFires` that causes its fault in `agent()`,
+ * `webhook` or `provision`, and then calls `scene.after(minutes, alert)`.
  */
 describe("each alert of the chart, by the fault that it is for", { skip }, () => {
   let scene: ScrapedPrograms;
   let webhook: WebhookMetrics;
   let provision: ProvisionPrometheus;
-  const fired = new Set<string>();
+  let fired: Set<string>;
+  /** The alerts that have a test. */
+  const covered = new Set<string>();
   const endings: (() => Promise<unknown>)[] = [];
+
+  /** Declares the test of an alert. It fails unless `test` sees that alert fire. */
+  function itFires(alert: string, fault: string, test: () => Promise<void>): void {
+    covered.add(alert);
+    it(`${alert}: ${fault}`, async () => {
+      await test();
+      assert.ok(fired.has(alert), `${alert} has not fired`);
+    });
+  }
 
   /** Runs one of our loops until the test ends. */
   function run(loop: (signal: AbortSignal) => Promise<unknown>): void {
@@ -102,6 +113,7 @@ describe("each alert of the chart, by the fault that it is for", { skip }, () =>
   }
 
   beforeEach(() => {
+    fired = new Set();
     scene = new ScrapedPrograms(rules, fired);
     webhook = new WebhookMetrics("1", installation);
     webhook.provisioning(true);
@@ -115,13 +127,13 @@ describe("each alert of the chart, by the fault that it is for", { skip }, () =>
 
   it("Prometheus accepts the rules", () => checkRules(rules));
 
-  it("StellarPeerWebhookAbsent: the webhook answers, then it does not", async () => {
+  itFires("StellarPeerWebhookAbsent", "the webhook answers, then it does not", async () => {
     await scene.after(20);
     scene.pods.delete("webhook-0");
     await scene.after(11, "StellarPeerWebhookAbsent");
   });
 
-  it("StellarPeerCertificateExpiring: the certificate is not renewed", async () => {
+  itFires("StellarPeerCertificateExpiring", "the certificate is not renewed", async () => {
     const { clock } = scene;
     const end = clock.now() + (14 * 24 + 2) * 3_600_000;
     webhook.certificateExpiry(() => (end - clock.now()) / 1_000);
@@ -129,14 +141,14 @@ describe("each alert of the chart, by the fault that it is for", { skip }, () =>
     await scene.after(60, "StellarPeerCertificateExpiring");
   });
 
-  it("StellarPeerParameterMissing: the injection policy's ConfigMap is deleted", async () => {
+  itFires("StellarPeerParameterMissing", "the injection policy's ConfigMap is deleted", async () => {
     provision.parameter(true);
     await scene.after(5);
     provision.parameter(false);
     await scene.after(2, "StellarPeerParameterMissing");
   });
 
-  it("StellarPeerNobodyProvisions: the replicas can't take the Lease", async () => {
+  itFires("StellarPeerNobodyProvisions", "the replicas can't take the Lease", async () => {
     webhook.provisioning(false);
     await scene.after(6, "StellarPeerNobodyProvisions");
   });
@@ -150,7 +162,7 @@ describe("each alert of the chart, by the fault that it is for", { skip }, () =>
     await scene.after(10, "StellarPeerNoLeader");
   });
 
-  it("StellarPeerNoLeader: the Lease is gone", async () => {
+  itFires("StellarPeerNoLeader", "the Lease is gone", async () => {
     const metrics = agent(false);
     const { clock } = scene;
     const elector = new LeaderElector({
@@ -168,7 +180,7 @@ describe("each alert of the chart, by the fault that it is for", { skip }, () =>
     await scene.after(6, "StellarPeerNoLeader");
   });
 
-  it("StellarPeerDiscoveryFailing: the rights to StellarNodes are taken away", async () => {
+  itFires("StellarPeerDiscoveryFailing", "the rights to StellarNodes are taken away", async () => {
     const { clock } = scene;
     const api = FaultyApi.inMemory(clock);
     const discovery = new Discovery({
@@ -197,7 +209,7 @@ describe("each alert of the chart, by the fault that it is for", { skip }, () =>
     await scene.after(50, "StellarPeerDiscoveryFailing");
   });
 
-  it("StellarPeerPublishingWithheld: the list is of a much later epoch than the Lease", async () => {
+  itFires("StellarPeerPublishingWithheld", "the list is of a much later epoch than the Lease", async () => {
     const { clock } = scene;
     const api = FaultyApi.inMemory(clock);
     api.server.put(makeStored([makePeer(1)], "29.1"));
@@ -232,7 +244,7 @@ describe("each alert of the chart, by the fault that it is for", { skip }, () =>
     }
   });
 
-  it("StellarPeerPublicationRefused: the ConfigMap is immutable", async () => {
+  itFires("StellarPeerPublicationRefused", "the ConfigMap is immutable", async () => {
     const { clock } = scene;
     const api = FaultyApi.inMemory(clock);
     const configMap = { namespace: "stellar-system", name: "stellar-peers" };
@@ -272,7 +284,7 @@ describe("each alert of the chart, by the fault that it is for", { skip }, () =>
     await scene.after(20);
   });
 
-  it("StellarPeerListFull: more validators than a ConfigMap holds", async () => {
+  itFires("StellarPeerListFull", "more validators than a ConfigMap holds", async () => {
     const { omissions } = fitList(
       Array.from({ length: 9 }, (_, index) => makePeer(index)),
       1_000,
@@ -284,7 +296,7 @@ describe("each alert of the chart, by the fault that it is for", { skip }, () =>
     await scene.after(6, "StellarPeerListFull");
   });
 
-  it("StellarPeerQuorumAtRisk: one of three validators stops", async () => {
+  itFires("StellarPeerQuorumAtRisk", "one of three validators stops", async () => {
     const { apply } = agent();
     const network = new ModelCores({ quorum: 2 });
     const cores = network.startMany(3);
@@ -302,7 +314,7 @@ describe("each alert of the chart, by the fault that it is for", { skip }, () =>
     await scene.after(11, "StellarPeerQuorumAtRisk");
   });
 
-  it("StellarPeerNetworkStopped: the last Core of a network stops closing ledgers", async () => {
+  itFires("StellarPeerNetworkStopped", "the last Core of a network stops closing ledgers", async () => {
     const metrics = agent();
     const other = new AgentMetrics({ version: "1", installation });
     scene.pods.set("v2-0", { labels: { namespace: "validators" }, registry: other.registry });
@@ -319,12 +331,12 @@ describe("each alert of the chart, by the fault that it is for", { skip }, () =>
     await scene.after(3, "StellarPeerNetworkStopped");
   });
 
-  it("StellarPeerCoreUnhealthy: the network has halted", async () => {
+  itFires("StellarPeerCoreUnhealthy", "the network has halted", async () => {
     agent().apply.reconciled({ ...healthy, healthy: false });
     await scene.after(16, "StellarPeerCoreUnhealthy");
   });
 
-  it("StellarPeerPodsWithoutAgent: a validator slipped through", async () => {
+  itFires("StellarPeerPodsWithoutAgent", "a validator slipped through", async () => {
     const surveyor = new Surveyor({
       api: FaultyApi.inMemory(scene.clock),
       clock: scene.clock,
@@ -344,7 +356,7 @@ describe("each alert of the chart, by the fault that it is for", { skip }, () =>
     await scene.after(17, "StellarPeerPodsWithoutAgent");
   });
 
-  it("StellarPeerValidatorNotListed: the list lacks a running validator", async () => {
+  itFires("StellarPeerValidatorNotListed", "the list lacks a running validator", async () => {
     const observe = () => ({ namespaces: observed, injected: [makePod("v0", { agent: "1" })], bare: [] });
     const check = new ListCheck({
       clock: scene.clock,
@@ -369,12 +381,12 @@ describe("each alert of the chart, by the fault that it is for", { skip }, () =>
     ["StellarPeerNodeIdShared", { sharedNodeIds: [{ nodeId: "G", pods: ["live/v-0", "drill/v-0"] }] }],
     ["StellarPeerAddressShared", { sharedAddresses: [{ address: "127.0.0.6:11625", peers: 2 }] }],
   ] as const)
-    it(`${alert}: the agent of a healthy Core measures it`, async () => {
+    itFires(alert, "the agent of a healthy Core measures it", async () => {
       agent().apply.reconciled({ ...healthy, problems });
       await scene.after(16, alert);
     });
 
-  it("StellarPeerLinkStale: the API server of a linked cluster is away", async () => {
+  itFires("StellarPeerLinkStale", "the API server of a linked cluster is away", async () => {
     const { clock } = scene;
     const clusters = new FollowingClusters(clock);
     const [east, west] = [clusters.cluster("east"), clusters.cluster("west")];
@@ -399,7 +411,7 @@ describe("each alert of the chart, by the fault that it is for", { skip }, () =>
     await scene.after(4, "StellarPeerLinkStale");
   });
 
-  it("StellarPeerUnprovisioned: the API server refuses a copy of the list", async () => {
+  itFires("StellarPeerUnprovisioned", "the API server refuses a copy of the list", async () => {
     const report = new ProvisionReport(log, events);
     const object = {
       apiVersion: "v1",
@@ -415,7 +427,7 @@ describe("each alert of the chart, by the fault that it is for", { skip }, () =>
     await scene.after(17, "StellarPeerUnprovisioned");
   });
 
-  it("StellarPeerServiceAccountMissing: the service account of a pod is deleted", async () => {
+  itFires("StellarPeerServiceAccountMissing", "the service account of a pod is deleted", async () => {
     const gone = new ApiError({ status: 404, reason: "NotFound", message: "gone" });
     const check = new AccountCheck({
       api: { get: () => Promise.reject(gone) } as unknown as KubeApi,
@@ -433,7 +445,7 @@ describe("each alert of the chart, by the fault that it is for", { skip }, () =>
     await scene.after(17, "StellarPeerServiceAccountMissing");
   });
 
-  it("StellarPeerCoreNotConnected: one of the peers is down", async () => {
+  itFires("StellarPeerCoreNotConnected", "one of the peers is down", async () => {
     const metrics = agent();
     const applier = new ApplierAmongCores();
     await applier.startHealthy();
@@ -447,7 +459,7 @@ describe("each alert of the chart, by the fault that it is for", { skip }, () =>
     await scene.after(32, "StellarPeerCoreNotConnected");
   });
 
-  it("StellarPeerListDiffers: a validator came, and nobody publishes", async () => {
+  itFires("StellarPeerListDiffers", "a validator came, and nobody publishes", async () => {
     const { clock } = scene;
     const metrics = agent().apply;
     const view = new ScriptedPeerView(clock);
@@ -473,7 +485,7 @@ describe("each alert of the chart, by the fault that it is for", { skip }, () =>
     await scene.after(1);
   });
 
-  it("StellarPeerListRejected: something else stands where the copy of the list should", async () => {
+  itFires("StellarPeerListRejected", "something else stands where the copy of the list should", async () => {
     const { clock } = scene;
     const metrics = agent().apply;
     const good: Readonly<Record<string, string>> = { ...renderPeers([makePeer(1)]), revision: "1.1" };
@@ -498,24 +510,28 @@ describe("each alert of the chart, by the fault that it is for", { skip }, () =>
     await scene.after(6);
   });
 
-  it("StellarPeerDocumentRejected: an agent of 0eaf7cd refuses the list, and its other faults alert too", async () => {
-    let text = earlierAgent.healthy;
-    // The PodMonitor adds the label `installation`.
-    const labels = { namespace: "validators", installation };
-    scene.pods.set("v1-0", { labels, registry: { metrics: async () => text } });
-    await scene.after(40);
-    text = earlierAgent.troubled;
-    await scene.after(
-      32,
-      "StellarPeerDocumentRejected",
-      "StellarPeerDiscoveryFailing",
-      "StellarPeerPublishingWithheld",
-      "StellarPeerCoreUnhealthy",
-      "StellarPeerCoreNotConnected",
-    );
-  });
+  itFires(
+    "StellarPeerDocumentRejected",
+    "an agent of 0eaf7cd refuses the list, and its other faults alert too",
+    async () => {
+      let text = earlierAgent.healthy;
+      // The PodMonitor adds the label `installation`.
+      const labels = { namespace: "validators", installation };
+      scene.pods.set("v1-0", { labels, registry: { metrics: async () => text } });
+      await scene.after(40);
+      text = earlierAgent.troubled;
+      await scene.after(
+        32,
+        "StellarPeerDocumentRejected",
+        "StellarPeerDiscoveryFailing",
+        "StellarPeerPublishingWithheld",
+        "StellarPeerCoreUnhealthy",
+        "StellarPeerCoreNotConnected",
+      );
+    },
+  );
 
-  it("every alert has fired in one of the tests above", () => {
-    assert.deepEqual([...fired].toSorted(), rules.map(({ alert }) => alert).toSorted());
+  it("every alert has a test in which it fires", () => {
+    assert.deepEqual([...covered].toSorted(), rules.map(({ alert }) => alert).toSorted());
   });
 });

@@ -20,7 +20,7 @@ describe(
   () => {
     const release = control.skip === false ? control.prefix : "";
     let [namespace, system] = ["", ""];
-    let [policy, binding, workload] = ["", "", ""];
+    let [policy, binding, workload, pod] = ["", "", "", ""];
 
     async function explain(args: readonly string[], input?: string) {
       const terminal = new RecordedTerminal(input);
@@ -35,6 +35,10 @@ describe(
     }
     const explainText = async (text: string) => explain(["-f", "-", "-n", namespace], text);
     const apply = async (text: string) => control.kubectl(["apply", "-f", "-"], text);
+    const withoutLimit = (text: string) => text.replace(',"ephemeral-storage":"4Gi"', "");
+    let deployed: Promise<unknown> | undefined;
+    /** Creates the workload and its pod, once. */
+    const deploy = () => (deployed ??= Promise.all([apply(workload), apply(pod)]));
 
     before(async () => {
       namespace = await control.namespace("strict", { team: release, [labels.injection]: "enabled" });
@@ -56,22 +60,8 @@ describe(
         values,
       ]);
       for (const object of [policy, binding]) await apply(object);
-    });
-    after(async () => {
-      for (const object of [binding, policy]) await control.kubectl(["delete", "-f", "-"], object);
-      await control.helm(["uninstall", release, "-n", system]);
-    });
-
-    it("warns of a pod that the policy refuses even without an agent", async () => {
-      const unlimited = workload.replace(',"ephemeral-storage":"4Gi"', "");
-      await eventually("the policy takes effect", patience, async () =>
-        (await explainText(unlimited)).codes.includes("pod-refused"),
-      );
-    });
-
-    it("says that the validator would be injected, and the server admits it with its agent", async () => {
       const { template } = (JSON.parse(workload) as { spec: { template: { metadata: object } } }).spec;
-      const pod = JSON.stringify({
+      pod = JSON.stringify({
         ...template,
         apiVersion: "v1",
         kind: "Pod",
@@ -82,17 +72,34 @@ describe(
           await control.kubectl(["create", "--dry-run=server", "-o", "json", "-f", "-"], pod),
         ).includes("peer-agent"),
       );
+      await eventually("the policy takes effect", patience, () =>
+        control.kubectl(["create", "--dry-run=server", "-f", "-"], withoutLimit(pod)).then(
+          () => false,
+          (error: Error) => error.message.includes(`${release}-disk`),
+        ),
+      );
+    });
+    after(async () => {
+      for (const object of [binding, policy]) await control.kubectl(["delete", "-f", "-"], object);
+      await control.helm(["uninstall", release, "-n", system]);
+    });
+
+    it("warns of a pod that the policy refuses even without an agent", async () => {
+      assert.ok((await explainText(withoutLimit(workload))).codes.includes("pod-refused"));
+    });
+
+    it("says that the validator would be injected, and the server admits it with its agent", async () => {
       const { all, codes } = await explainText(workload);
       assert.equal(all[0]?.verdict, "would-be-injected");
       assert.deepEqual(
         codes.filter((code) => /refused|dry-run/.test(code)),
         [],
       );
-      await apply(pod);
+      await deploy();
     });
 
     it("takes KIND/NAME as kubectl does, and explains the workload's pods", async () => {
-      await apply(workload);
+      await deploy();
       for (const words of [["sts/v"], ["statefulset.apps/v"], ["StatefulSets", "v"], ["pod", "v-0"]]) {
         const { all } = await explain([...words, "-n", namespace]);
         assert.deepEqual(
@@ -120,6 +127,7 @@ describe(
     });
 
     it("names any policy that refuses the agent, for a manifest and for a workload that lacks pods", async () => {
+      await deploy();
       await apply(policy.replace("c, has(", "c, c.name != 'peer-agent' && has("));
       await eventually(
         "the policy takes effect",

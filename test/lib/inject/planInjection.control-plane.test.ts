@@ -5,6 +5,7 @@ import { qosClass } from "./qosClass.ts";
 import type { Pod } from "../../../lib/inject/Pod.ts";
 import { callServer } from "../../../testkit/api/control-plane/callServer.ts";
 import { useControlPlane } from "../../../testkit/api/control-plane/useControlPlane.ts";
+import { eventually, patience } from "../../../testkit/time/eventually.ts";
 import { TestAdmission } from "../../webhook/admission/TestAdmission.ts";
 import { goldenCases } from "./goldenCases.ts";
 import { injectionContext } from "../../../testkit/fixtures/injectionContext.ts";
@@ -91,6 +92,11 @@ describe("injected pods on the real API server", { skip: control.skip }, () => {
       ],
     });
     assert.equal(answer.status, 201, answer.text);
+    await eventually(
+      "the webhook is called",
+      patience,
+      async () => (await create(labelled, podOf({}))).pod.spec.containers.length === 2,
+    );
   });
 
   after(async () => {

@@ -59,14 +59,14 @@ describe("a tenant who plants a list", { skip: control.skip }, () => {
     const body = { data, metadata: { annotations: { ...metadata.annotations, ...own } } };
     await eventuallySays(/^accepted$/, () => cluster.patch(honest.api, body));
     published = data?.["peers.json"] ?? "";
+    await cluster.startProvisioner();
+    await eventually("the copy", patience, () => cluster.list(cluster.chart.validators));
   });
   after(async () => {
     if (!control.skip) await cluster.close();
   });
 
   it("in a namespace that is not enabled, finds it nowhere when the list is lost", async () => {
-    await cluster.startProvisioner();
-    await eventually("the copy", patience, () => cluster.list(cluster.chart.validators));
     const { metadata, ...rest } = planted(elsewhere, "1000.1");
     // The provisioner deletes a copy that it did not create there, so a finalizer blocks the deletion.
     const kept = { ...rest, metadata: { ...metadata, finalizers: ["example.org/keep"] } };

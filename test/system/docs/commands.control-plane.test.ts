@@ -6,7 +6,8 @@ import { HttpKubeApi } from "../../../lib/kube/http/HttpKubeApi.ts";
 import type { KubeConnection } from "../../../lib/kube/KubeConnection.ts";
 import { systemClock } from "../../../lib/runtime/Clock.ts";
 import { useControlPlane } from "../../../testkit/api/control-plane/useControlPlane.ts";
-import { eventually } from "../../../testkit/time/eventually.ts";
+import { patientCall } from "../../../testkit/api/neverAborted.ts";
+import { eventually, patience } from "../../../testkit/time/eventually.ts";
 import { RunningProvisioner } from "../../../testkit/programs/RunningProvisioner.ts";
 import manifest from "../../../package.json" with { type: "json" };
 import { type CommandBlock, readCommandBlocks, readQuotedCommands } from "./readCommandBlocks.ts";
@@ -65,6 +66,13 @@ async function run({ commands, sees }: CommandBlock): Promise<void> {
   });
 }
 
+/** Removes the release that a page has left, if any. */
+async function uninstall(): Promise<void> {
+  const names = await runCommands(plane, "helm list --all-namespaces --short");
+  if (names.trim() === "") return;
+  await runCommands(plane, "helm uninstall stellar-peer-discovery --namespace stellar-system");
+}
+
 /** Fills in a quoted command's placeholders. A command without arguments runs with `--help`. */
 function complete(command: string): string {
   const whole = command
@@ -107,6 +115,8 @@ describe("the commands of the documentation", { skip: plane.skip }, () => {
       await runCommands(plane, `kubectl create namespace ${namespace}`);
     const clusterRole = "stellar-peer-discovery-agent";
     provisioner = new RunningProvisioner({ api, peersNamespace, clusterRole, namespaceLabels: {} });
+    const list = { apiVersion: "v1", kind: "ConfigMap", namespace: peersNamespace, name: "stellar-peers" };
+    await eventually("the list exists", patience, () => api.get(list, patientCall));
   });
   after(async () => {
     if (plane.skip) return;
@@ -114,25 +124,15 @@ describe("the commands of the documentation", { skip: plane.skip }, () => {
     api.close();
   });
 
-  for (const page of pages) {
-    describe(page, async () => {
-      const blocks = await read(page);
-      it("has blocks that can be run here", () => assert.ok(blocks.some((block) => !whyNot(block))));
-      for (const block of blocks) {
-        if (
-          block === blocks.find((one) => !whyNot(one)) &&
-          /^\s*helm (upgrade|uninstall)/.test(block.commands)
-        )
-          it("is about a release that is there", async () => void (await runCommands(plane, install)));
-        if (!whyNot(block)) it(`line ${block.line}: ${block.commands.split("\n")[0]}`, () => run(block));
-      }
-      it("leaves no release behind", async () => {
-        const names = await runCommands(plane, "helm list --all-namespaces --short");
-        if (names.trim() === "") return;
-        await runCommands(plane, "helm uninstall stellar-peer-discovery --namespace stellar-system");
-      });
+  for (const page of pages)
+    it(`${page}, from top to bottom`, async (context) => {
+      const blocks = (await read(page)).filter((block) => !whyNot(block));
+      assert.ok(blocks[0], "it has blocks that can be run here");
+      context.after(uninstall);
+      if (/^\s*helm (upgrade|uninstall)/.test(blocks[0].commands)) await runCommands(plane, install);
+      for (const block of blocks)
+        await context.test(`line ${block.line}: ${block.commands.split("\n")[0]}`, () => run(block));
     });
-  }
 
   describe("quoted in a sentence", async () => {
     const commands = new Set<string>();
@@ -140,6 +140,8 @@ describe("the commands of the documentation", { skip: plane.skip }, () => {
       for (const command of readQuotedCommands(await readFile(page, "utf8"))) commands.add(command);
 
     before(async () => {
+      // Without the plugin, kubectl exits with 1, which `complete` accepts.
+      await runCommands(plane, "install -m 755 dist/cli.js ~/.local/bin/kubectl-stellar_peers");
       const files = ["namespace", "trial-validators"].map((name) => `-f examples/${name}.yaml`).join(" ");
       const account = "kubectl -n stellar create serviceaccount default || true";
       await runCommands(

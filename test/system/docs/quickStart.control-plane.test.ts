@@ -56,26 +56,28 @@ describe("the quick start, with the real webhook and real agents", { skip: plane
     assert.equal(steps.filter(({ needs }) => needs === "agents").length, 3);
   });
 
-  for (const { commands, line, sees } of steps)
-    it(`line ${line}: ${commands.split("\n")[0]}`, async () => {
-      const lines = commands.trim().split("\n");
-      // Run `apply` commands once. Retry the others until they print the documented output.
-      const [acting, reading] = [
-        lines.filter((each) => / apply /.test(each)),
-        lines.filter((each) => !/ apply /.test(each)),
-      ];
-      if (acting.length > 0) await runCommands(plane, acting.join("\n"));
-      // The controller manager normally does this.
-      if (commands.includes("namespace.yaml"))
-        await runCommands(plane, "kubectl -n stellar create serviceaccount default");
-      await eventually(`it prints ${sees.join(", ")}`, 60_000, async () => {
-        const printed = reading.length > 0 ? await runCommands(plane, reading.join("\n")) : "";
-        return sees.every((word) => printed.includes(word));
+  it("works from top to bottom", async (context) => {
+    for (const { commands, line, sees } of steps)
+      await context.test(`line ${line}: ${commands.split("\n")[0]}`, async () => {
+        const lines = commands.trim().split("\n");
+        // Run `apply` commands once. Retry the others until they print the documented output.
+        const [acting, reading] = [
+          lines.filter((each) => / apply /.test(each)),
+          lines.filter((each) => !/ apply /.test(each)),
+        ];
+        if (acting.length > 0) await runCommands(plane, acting.join("\n"));
+        // The controller manager normally does this.
+        if (commands.includes("namespace.yaml"))
+          await runCommands(plane, "kubectl -n stellar create serviceaccount default");
+        await eventually(`it prints ${sees.join(", ")}`, 60_000, async () => {
+          const printed = reading.length > 0 ? await runCommands(plane, reading.join("\n")) : "";
+          return sees.every((word) => printed.includes(word));
+        });
       });
-    });
 
-  it("ends with each Core connected to all others", async () => {
-    const pods = ["alpha-0", "beta-0", "gamma-0", "delta-0"];
-    await eventually("each Core is connected to all others", 60_000, () => cluster.meshed(pods));
+    await context.test("ends with each Core connected to all others", async () => {
+      const pods = ["alpha-0", "beta-0", "gamma-0", "delta-0"];
+      await eventually("each Core is connected to all others", 60_000, () => cluster.meshed(pods));
+    });
   });
 });

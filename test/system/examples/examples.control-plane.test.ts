@@ -109,6 +109,18 @@ function checkListing(pod: KubeObject, owner: KubeObject, { address, network, om
     );
 }
 
+const applied = new Set<string>();
+
+/** Applies an example, unless an earlier test has. */
+async function apply({ file, objects }: (typeof examples)[number]): Promise<void> {
+  if (applied.has(file)) return;
+  await eventually("it is taken", patience, () => kubectl(["apply", "-f", file]));
+  // The controller manager normally does this.
+  for (const { object } of objects.filter(({ object: one }) => one.kind === "Namespace"))
+    await kubectl(["create", "serviceaccount", "default", "-n", object.metadata.name ?? ""]);
+  applied.add(file);
+}
+
 describe("the examples on a real API server", { skip: plane.skip }, () => {
   before(async () => {
     if (plane.skip) return;
@@ -116,19 +128,18 @@ describe("the examples on a real API server", { skip: plane.skip }, () => {
     const crds = gitopsDefinitions.map(({ metadata }) => `crd/${metadata.name}`);
     await kubectl(["wait", "--for=condition=Established", "--timeout=30s", ...crds]);
     for (const namespace of ["argocd", "flux-system"]) await kubectl(["create", "namespace", namespace]);
+    // Several examples use its namespace.
+    for (const example of examples) if (example.file.endsWith("/namespace.yaml")) await apply(example);
   });
 
-  for (const { file, objects } of examples) {
+  for (const example of examples) {
+    const { file, objects } = example;
     describe(file.slice(file.lastIndexOf("/") + 1), () => {
-      it("is applied as it stands", async () => {
-        await eventually("it is taken", patience, () => kubectl(["apply", "-f", file]));
-        // The controller manager normally does this.
-        for (const { object } of objects.filter(({ object: one }) => one.kind === "Namespace"))
-          await kubectl(["create", "serviceaccount", "default", "-n", object.metadata.name ?? ""]);
-      });
+      it("is applied as it stands", () => apply(example));
 
       for (const { object, claims } of objects) {
         it(`${object.kind} ${object.metadata.name}: comes out as its comment says`, async () => {
+          await apply(example);
           const present = await stored(object);
           const [pod] = podsOf(present);
           if (pod) await checkInjection(pod, claims);

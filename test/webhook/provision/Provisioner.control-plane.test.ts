@@ -19,6 +19,8 @@ const rbac = "rbac.authorization.k8s.io/v1";
 describe("the provisioner on a real API server", { skip: control.skip }, () => {
   let api: HttpKubeApi;
   let peers: string;
+  /** A namespace that has its copy and its rights before any test starts. */
+  let served: string;
   let running: RunningProvisioner;
   const call = patientCall;
   const clusterRole = `${control.prefix}-agent`;
@@ -103,6 +105,11 @@ describe("the provisioner on a real API server", { skip: control.skip }, () => {
         call,
       );
     start();
+    served = await control.namespace("served", enabled);
+    await createPod(served, "v0", "default");
+    await eventually("the Lease", patience, () => read("Lease", "stellar-peers", peers));
+    await eventually("a copy", patience, () => list(served));
+    await eventually("rights", patience, async () => (await bound(served)).every((accounts) => accounts));
   });
   after(async () => {
     if (control.skip) return;
@@ -220,13 +227,11 @@ describe("the provisioner on a real API server", { skip: control.skip }, () => {
     const title = `ConfigMap ${namespace}/stellar-peers`;
     await eventually("it is reported", patience, () => running.provisioner.status().foreign.includes(title));
     await write({ revision: "1.5" });
-    await eventually("others go on", patience, async () => {
-      const copies = await api.list<ConfigMap>(
-        { apiVersion: "v1", kind: "ConfigMap", labelSelector: `${labels.provisionedFor}=${peers}` },
-        call,
-      );
-      return copies.items.some(({ data }) => data?.["revision"] === "1.5");
-    });
+    await eventually(
+      "others go on",
+      patience,
+      async () => (await list(served))?.data?.["revision"] === "1.5",
+    );
     assert.deepEqual((await list(namespace))?.data, { mine: "x" });
     assert.equal(running.log.about("provision.foreign").filter(({ object }) => object === title).length, 1);
     const event = running.events.find(({ regarding }) => regarding.namespace === namespace);

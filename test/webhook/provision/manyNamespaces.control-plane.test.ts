@@ -48,6 +48,7 @@ describe(`the provisioner with ${count} labelled namespaces`, { skip: control.sk
       clusterRole,
       namespaceLabels: own,
     });
+    await eventually("all have a copy", longPatience, async () => (await copies()).length === count);
   });
   after(async () => {
     if (control.skip) return;
@@ -56,7 +57,6 @@ describe(`the provisioner with ${count} labelled namespaces`, { skip: control.sk
   });
 
   it("brings a change to all of them", async () => {
-    await eventually("all have a copy", longPatience, async () => (await copies()).length === count);
     const reference = { apiVersion: "v1", kind: "ConfigMap", namespace: peers, name: "stellar-peers" };
     await api.patch(reference, { type: "merge", body: { data: { revision: "3.1" } } }, call);
     await eventually("all copies follow", longPatience, async () =>

@@ -72,25 +72,30 @@ describe("a policy that labels list and Lease, installed after the chart", { ski
     await cluster.close();
   });
 
-  it("keeps the leader from writing them only until the provisioner has written them", async () => {
-    await eventuallySays(/may not change labels of the list/, publish);
-    await eventuallySays(/may not change labels of the lease/, renew);
-    await cluster.startProvisioner();
-    await eventuallySays(/^accepted$/, publish);
-    await eventuallySays(/^accepted$/, renew);
-    assert.equal((await cluster.list())?.metadata.labels?.["team"], "stellar");
-  });
+  it("has its label stored by the provisioner", async (context) => {
+    await context.test(
+      "keeps the leader from writing them only until the provisioner has written them",
+      async () => {
+        await eventuallySays(/may not change labels of the list/, publish);
+        await eventuallySays(/may not change labels of the lease/, renew);
+        await cluster.startProvisioner();
+        await eventuallySays(/^accepted$/, publish);
+        await eventuallySays(/^accepted$/, renew);
+        assert.equal((await cluster.list())?.metadata.labels?.["team"], "stellar");
+      },
+    );
 
-  it("is stored once: the same write changes nothing after that", async () => {
-    const versions = async () =>
-      [await cluster.list(), await cluster.lease()].map((object) => object?.metadata.resourceVersion);
-    const before = await versions();
-    const { namespace: peersNamespace, name } = cluster.lists;
-    const settings = { peersNamespace, peersConfigMap: name, peersLease: name };
-    const ending = new AbortController();
-    const clock = { ...systemClock, sleep: async () => ending.abort() };
-    const api = await cluster.webhook();
-    await assert.rejects(storeMutations({ api, clock, settings }, ending.signal), { name: "AbortError" });
-    assert.deepEqual(await versions(), before);
+    await context.test("is stored once: the same write changes nothing after that", async () => {
+      const versions = async () =>
+        [await cluster.list(), await cluster.lease()].map((object) => object?.metadata.resourceVersion);
+      const before = await versions();
+      const { namespace: peersNamespace, name } = cluster.lists;
+      const settings = { peersNamespace, peersConfigMap: name, peersLease: name };
+      const ending = new AbortController();
+      const clock = { ...systemClock, sleep: async () => ending.abort() };
+      const api = await cluster.webhook();
+      await assert.rejects(storeMutations({ api, clock, settings }, ending.signal), { name: "AbortError" });
+      assert.deepEqual(await versions(), before);
+    });
   });
 });
