@@ -19,7 +19,10 @@ Translates the deprecated values of 0.1.0 to today's, in .Values itself. The cha
 {{- end -}}
 {{- end -}}
 
-{{/* The registry in an image name, or nothing. As in Docker, the first part is one if it has a dot or a port, or is localhost. */}}
+{{/*
+The registry in an image name, or nothing. As in Docker, the name's first part is a registry if it has a dot or a port, or
+is localhost.
+*/}}
 {{- define "spd.registryIn" -}}
 {{- regexFind "^([^/]*[.:][^/]*|localhost)/" . | trimSuffix "/" -}}
 {{- end -}}

@@ -6,7 +6,7 @@ import { StartingValidators, type PodStart } from "./StartingValidators.ts";
 /** Milliseconds from the last start of a Core until all are in one component that closes ledgers. */
 const bound = 15_000;
 const longestSpread = 6_000;
-/** Each size and its number of runs in `npm run test:long -- starts`, 500 in total. `npm test` does a fifth of the runs. */
+/** Each size and its number of runs in `npm run test:long -- starts`, 500 in total. CI does a fifth of them. */
 const sizes = [
   [3, 340],
   [9, 70],

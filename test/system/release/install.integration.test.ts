@@ -51,7 +51,7 @@ describe("a fresh clone, with npm and its registry", { timeout: 3_600_000 }, () 
     await run(clone, "git", ...author, "commit", "--message=test");
   });
 
-  it("is packed with the programs, the chart and the notices, and installs no library", async (t) => {
+  it("is packed with the programs, the chart and the notices, and installs no development tool", async (t) => {
     const archive = join(clone, (await run(clone, "npm", "pack", "--silent")).trim());
     t.diagnostic(`${(await stat(archive)).size} bytes`);
     const files = (await run(clone, "tar", "-tzf", archive)).trim().split("\n");
@@ -72,12 +72,13 @@ describe("a fresh clone, with npm and its registry", { timeout: 3_600_000 }, () 
     );
     const prefix = await emptyFolder("packed");
     await run(scratch, "npm", "install", "--global", "--prefix", prefix, archive);
+    const modules = join(prefix, "lib/node_modules", manifest.name, "node_modules");
+    for (const tool of ["esbuild", "oxlint", "playwright-core", "typescript"])
+      assert.ok(!existsSync(join(modules, tool)), tool);
+    // The programs are bundles: they load none of the libraries that npm installed.
+    for (const name of await readdir(modules))
+      if (!(name in manifest.optionalDependencies)) await rm(join(modules, name), { recursive: true });
     await assertCommands(join(prefix, "bin"));
-    const installed = await readdir(join(prefix, "lib/node_modules", manifest.name, "node_modules"));
-    assert.deepEqual(
-      installed.filter((name) => name !== ".bin" && !(name in manifest.optionalDependencies)),
-      [],
-    );
   });
 
   it("is installed from its Git URL in an empty project", async () => {

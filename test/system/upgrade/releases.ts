@@ -37,7 +37,7 @@ const root = fileURLToPath(new URL("../../..", import.meta.url));
 
 interface Package {
   readonly version: string;
-  /** Absent since 0.2.0, which bundles its libraries from devDependencies. */
+  /** Absent in releases that list their libraries in devDependencies. */
   readonly dependencies?: Readonly<Record<string, string>>;
   readonly devDependencies: Readonly<Record<string, string>>;
 }
