@@ -39,6 +39,8 @@ describe("the command line beside real agents", () => {
   let plane: MemoryPlane;
   let cluster: LocalCluster;
   const logged: LogLine[] = [];
+  /** What `status` printed when it first succeeded with every Core connected. */
+  let firstWell: string;
 
   before(async () => {
     directory = await mkdtemp(join(tmpdir(), "fleet-status-"));
@@ -55,6 +57,13 @@ describe("the command line beside real agents", () => {
     });
     await cluster.labelNamespace();
     await create("validators.yaml");
+    const well = await eventually("all is well", 2 * longPatience, async () => {
+      const seen = await status();
+      return seen.code === 0 && /(healthy +2 of 2.*\n.*){2}healthy +2 of 2/.test(seen.output)
+        ? seen
+        : undefined;
+    });
+    firstWell = well.output;
   });
 
   after(async () => {
@@ -81,19 +90,13 @@ describe("the command line beside real agents", () => {
   }
 
   it("shows the whole fleet on one screen, and succeeds once all is well", async () => {
-    const { output } = await eventually("all is well", 2 * longPatience, async () => {
-      const seen = await status();
-      return seen.code === 0 && /(healthy +2 of 2.*\n.*){2}healthy +2 of 2/.test(seen.output)
-        ? seen
-        : undefined;
-    });
     for (const pod of ["alpha-0", "beta-0", "gamma-0"])
-      assert.match(output, new RegExp(`^stellar/${pod}( \\(leads\\))? +testnet +healthy +2 of 2`, "m"));
-    assert.equal(output.match(/\(leads\)/g)?.length, 1);
+      assert.match(firstWell, new RegExp(`^stellar/${pod}( \\(leads\\))? +testnet +healthy +2 of 2`, "m"));
+    assert.equal(firstWell.match(/\(leads\)/g)?.length, 1);
     const page = await readFile(folder("../../docs/cli.md"), "utf8");
     const [, sample = ""] = /```text\nwebhook {2}[^\n]*\n(.*?)```/s.exec(page) ?? [];
     // A LocalCluster's webhook has one replica, so its line differs from the sample.
-    const [, below = ""] = /^webhook {2}[^\n]*\n(.*)/ms.exec(output) ?? [];
+    const [, below = ""] = /^webhook {2}[^\n]*\n(.*)/ms.exec(firstWell) ?? [];
     assert.equal(timeless(below), timeless(sample), "what docs/cli.md shows of such a fleet");
   });
 

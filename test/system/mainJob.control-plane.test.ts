@@ -26,6 +26,7 @@ describe("the main job on a real kube-apiserver", { skip: control.skip }, () => 
   let directory: string;
   let cluster: LocalCluster<LocalFakeCore>;
   const output: string[] = [];
+  const job = new Report({ write: (text) => output.push(text) });
 
   before(async () => {
     directory = await mkdtemp(join(tmpdir(), "main-job-"));
@@ -45,6 +46,7 @@ describe("the main job on a real kube-apiserver", { skip: control.skip }, () => 
       dist: folder("../../dist"),
       directory,
     });
+    await runSteps(cluster, job, folder("../../examples"));
   });
 
   after(async () => {
@@ -55,10 +57,8 @@ describe("the main job on a real kube-apiserver", { skip: control.skip }, () => 
   const status = async (pod: string): Promise<AgentStatus> =>
     (await cluster.agent(pod).status()) as unknown as AgentStatus;
 
-  it("holds in every step, from the label to the killed leader", async () => {
-    const report = new Report({ write: (text) => output.push(text) });
-    await runSteps(cluster, report, folder("../../examples"));
-    const failed = report.results.filter(({ passed }) => !passed).map(({ step }) => step);
+  it("holds in every step, from the label to the killed leader", () => {
+    const failed = job.results.filter(({ passed }) => !passed).map(({ step }) => step);
     assert.deepEqual(failed, [], output.join(""));
   });
 

@@ -210,78 +210,93 @@ describe("the API server injects, the webhook's program provisions", { skip: con
     await eventually("the agent requests what it did", patience, async () => (await request()) === "10m");
   });
 
-  it("a change to the webhook and back, with both in between, leaves no pod bare or injected twice", async () => {
-    const program = folder("../../dist/webhook.js");
-    const own = { plane, namespace: system, program, directory, fullname, pod: `${fullname}-1` };
-    const [kinds, name] = ["mutatingadmissionpolicybinding,mutatingadmissionpolicy", fullname];
-    await throughout("change and back", ["warn", "info"], async () => {
-      await helm("upgrade", "injection=both");
-      const webhook = await WebhookReplica.start(own);
-      await eventually("the webhook is ready", longPatience, () => webhook.ready());
-      const ofWebhook = ["patch mutatingwebhookconfigurations", "get secrets", "update secrets"];
-      assert.deepEqual(await stolenRights(), ofWebhook);
-      const seen = async (what: RegExp): Promise<number> => {
-        const text = await (await fetch(`${webhook.probeUrl}/metrics`)).text();
-        return Number(
-          text
-            .split("\n")
-            .find((line) => what.test(line))
-            ?.split(" ")
-            .at(-1) ?? 0,
-        );
-      };
-      const byPolicy = /^stellar_peer_webhook_reviews_total.*reason="already-injected"/;
-      const byWebhook = /^stellar_peer_webhook_reviews_total.*reason="container",dry_run="true"/;
-      await eventually("both are asked", patience, async () => (await seen(byPolicy)) > 0);
-      // An upgrade to `injection: webhook` would delete these. It would also route webhook calls through the Service
-      // again, which has no address here.
-      const policies = await control.kubectl(["get", kinds, name, "-o", "json"]);
-      await control.kubectl(["delete", kinds, name]);
-      await eventually("the webhook injects", patience, async () => (await seen(byWebhook)) > 5);
-      await control.kubectl(
-        ["create", "-f", "-"],
-        policies.replaceAll(/"(uid|resourceVersion)": "[^"]*",?/g, ""),
-      );
-      const before = await seen(byPolicy);
-      await eventually("the policy injects", patience, async () => (await seen(byPolicy)) > before + 5);
-      await helm("upgrade", "injection=policy");
-      await webhook.process.stop();
-    });
-  });
+  it("works as before after a change to the webhook and back", async (context) => {
+    await context.test(
+      "a change to the webhook and back, with both in between, leaves no pod bare or injected twice",
+      async () => {
+        const program = folder("../../dist/webhook.js");
+        const own = { plane, namespace: system, program, directory, fullname, pod: `${fullname}-1` };
+        const [kinds, name] = ["mutatingadmissionpolicybinding,mutatingadmissionpolicy", fullname];
+        await throughout("change and back", ["warn", "info"], async () => {
+          await helm("upgrade", "injection=both");
+          const webhook = await WebhookReplica.start(own);
+          await eventually("the webhook is ready", longPatience, () => webhook.ready());
+          const ofWebhook = ["patch mutatingwebhookconfigurations", "get secrets", "update secrets"];
+          assert.deepEqual(await stolenRights(), ofWebhook);
+          const seen = async (what: RegExp): Promise<number> => {
+            const text = await (await fetch(`${webhook.probeUrl}/metrics`)).text();
+            return Number(
+              text
+                .split("\n")
+                .find((line) => what.test(line))
+                ?.split(" ")
+                .at(-1) ?? 0,
+            );
+          };
+          const byPolicy = /^stellar_peer_webhook_reviews_total.*reason="already-injected"/;
+          const byWebhook = /^stellar_peer_webhook_reviews_total.*reason="container",dry_run="true"/;
+          await eventually("both are asked", patience, async () => (await seen(byPolicy)) > 0);
+          // An upgrade to `injection: webhook` would delete these. It would also route webhook calls through the Service
+          // again, which has no address here.
+          const policies = await control.kubectl(["get", kinds, name, "-o", "json"]);
+          await control.kubectl(["delete", kinds, name]);
+          await eventually("the webhook injects", patience, async () => (await seen(byWebhook)) > 5);
+          await control.kubectl(
+            ["create", "-f", "-"],
+            policies.replaceAll(/"(uid|resourceVersion)": "[^"]*",?/g, ""),
+          );
+          const before = await seen(byPolicy);
+          await eventually("the policy injects", patience, async () => (await seen(byPolicy)) > before + 5);
+          await helm("upgrade", "injection=policy");
+          await webhook.process.stop();
+        });
+      },
+    );
 
-  it("a stolen token can't change webhooks, read the CA's Secret or choose the agent's image", async () => {
-    assert.deepEqual(await stolenRights(), []);
-    const connection = control.connection(await stealToken());
-    const thief = new HttpKubeApi({ clock: systemClock, connection });
-    const body = (data: object): Patch => ({ type: "merge", body: { data } });
-    try {
-      await thief.patch(parameter(), body({ "some-namespace.room": "limits.cpu=1" }), call);
-      await assert.rejects(
-        thief.patch(parameter(), body({ AGENT_IMAGE: "registry.example/evil" }), call),
-        /may change no setting/,
-      );
-      const owner = { apiVersion: "v1", kind: "ConfigMap", name: "gone", uid: "gone" };
-      await assert.rejects(
-        thief.patch(parameter(), { type: "merge", body: { metadata: { ownerReferences: [owner] } } }, call),
-        /may not change ownerReferences/,
-      );
-    } finally {
-      thief.close();
-    }
-  });
+    await context.test(
+      "a stolen token can't change webhooks, read the CA's Secret or choose the agent's image",
+      async () => {
+        assert.deepEqual(await stolenRights(), []);
+        const connection = control.connection(await stealToken());
+        const thief = new HttpKubeApi({ clock: systemClock, connection });
+        const body = (data: object): Patch => ({ type: "merge", body: { data } });
+        try {
+          await thief.patch(parameter(), body({ "some-namespace.room": "limits.cpu=1" }), call);
+          await assert.rejects(
+            thief.patch(parameter(), body({ AGENT_IMAGE: "registry.example/evil" }), call),
+            /may change no setting/,
+          );
+          const owner = { apiVersion: "v1", kind: "ConfigMap", name: "gone", uid: "gone" };
+          await assert.rejects(
+            thief.patch(
+              parameter(),
+              { type: "merge", body: { metadata: { ownerReferences: [owner] } } },
+              call,
+            ),
+            /may not change ownerReferences/,
+          );
+        } finally {
+          thief.close();
+        }
+      },
+    );
 
-  it("a missing parameter is reported and measured until an upgrade restores it", async () => {
-    const missing = async (): Promise<boolean> => {
-      const text = await (await fetch(`${replica.probeUrl}/metrics`)).text();
-      return /^stellar_peer_webhook_policy_parameter_missing\{[^}]*\} 1$/m.test(text);
-    };
-    assert.equal(await missing(), false);
-    await plane.api.delete(parameter(), call);
-    await eventually("it is measured", patience, missing);
-    // This must hold even though an earlier test deleted the policies for a while.
-    await eventually("pods get none", patience, async () => agentsOf(await createPod()).length === 0);
-    await helm("upgrade", "injection=policy");
-    await eventually("it is there again", patience, async () => !(await missing()));
-    await eventually("pods get an agent", patience, async () => agentsOf(await createPod()).length === 1);
+    await context.test(
+      "a missing parameter is reported and measured until an upgrade restores it",
+      async () => {
+        const missing = async (): Promise<boolean> => {
+          const text = await (await fetch(`${replica.probeUrl}/metrics`)).text();
+          return /^stellar_peer_webhook_policy_parameter_missing\{[^}]*\} 1$/m.test(text);
+        };
+        assert.equal(await missing(), false);
+        await plane.api.delete(parameter(), call);
+        await eventually("it is measured", patience, missing);
+        // This must hold even though an earlier step deleted the policies for a while.
+        await eventually("pods get none", patience, async () => agentsOf(await createPod()).length === 0);
+        await helm("upgrade", "injection=policy");
+        await eventually("it is there again", patience, async () => !(await missing()));
+        await eventually("pods get an agent", patience, async () => agentsOf(await createPod()).length === 1);
+      },
+    );
   });
 });

@@ -129,6 +129,7 @@ describe("in a cluster whose Services need the label team", { skip: control.skip
         spec: { podSelector: {}, policyTypes: ["Egress"] },
       },
     );
+    await eventually("the policy counts", patience, async () => (await refusals()).length > 0);
   });
 
   after(async () => {
@@ -140,46 +141,53 @@ describe("in a cluster whose Services need the label team", { skip: control.skip
   });
 
   it("check --pre names the policy", async () => {
-    await eventually("the policy counts", patience, async () => (await refusals()).length > 0);
     assert.match((await refusals()).join("\n"), /^Service .*stellar-validators.*Policy 'team'[^\n]*$/);
   });
 
-  it("all that the webhook creates has the common labels, but none by which a GitOps tool would prune it", async () => {
-    const tracking = { "app.kubernetes.io/instance": "app", "kapp.k14s.io/app": "1" };
-    await deploy({ commonLabels: { team: "ledger", tier: "1", ...tracking } });
-    for (const { kind, metadata } of await allHave("ledger")) {
-      assert.deepEqual(
-        Object.keys(tracking).filter((name) => metadata.labels?.[name]),
-        [],
-        kind,
-      );
-      assert.equal(
-        metadata.annotations?.["argocd.argoproj.io/sync-options"],
-        "Prune=false,Delete=false",
-        kind,
-      );
-    }
-    assert.deepEqual(await refusals(), []);
-  });
-
-  it("an upgrade changes, adds and removes them on objects that exist, and keeps what others added", async () => {
-    const uids = (await created()).map(({ metadata }) => metadata.uid);
-    await control.kubectl(["label", "secret", `${fullname}-ca`, "-n", system, "backup=daily"]);
-    const commonAnnotations = { owner: "Core, $(POD_NAME)", "argocd.argoproj.io/tracking-id": "app" };
-    await deploy({ commonLabels: { team: "core" }, commonAnnotations });
-    const objects = await allHave("core");
-    assert.deepEqual(
-      objects.map(({ metadata }) => metadata.uid),
-      uids,
+  it("the common labels follow the values through an installation and an upgrade", async (context) => {
+    await context.test(
+      "all that the webhook creates has the common labels, but none by which a GitOps tool would prune it",
+      async () => {
+        const tracking = { "app.kubernetes.io/instance": "app", "kapp.k14s.io/app": "1" };
+        await deploy({ commonLabels: { team: "ledger", tier: "1", ...tracking } });
+        for (const { kind, metadata } of await allHave("ledger")) {
+          assert.deepEqual(
+            Object.keys(tracking).filter((name) => metadata.labels?.[name]),
+            [],
+            kind,
+          );
+          assert.equal(
+            metadata.annotations?.["argocd.argoproj.io/sync-options"],
+            "Prune=false,Delete=false",
+            kind,
+          );
+        }
+        assert.deepEqual(await refusals(), []);
+      },
     );
-    for (const {
-      kind,
-      metadata: { labels: own = {}, annotations = {} },
-    } of objects)
-      assert.deepEqual(
-        [own["tier"], own["backup"], annotations["owner"], annotations["argocd.argoproj.io/tracking-id"]],
-        [undefined, kind === "Secret" ? "daily" : undefined, commonAnnotations.owner, undefined],
-        kind,
-      );
+
+    await context.test(
+      "an upgrade changes, adds and removes them on objects that exist, and keeps what others added",
+      async () => {
+        const uids = (await created()).map(({ metadata }) => metadata.uid);
+        await control.kubectl(["label", "secret", `${fullname}-ca`, "-n", system, "backup=daily"]);
+        const commonAnnotations = { owner: "Core, $(POD_NAME)", "argocd.argoproj.io/tracking-id": "app" };
+        await deploy({ commonLabels: { team: "core" }, commonAnnotations });
+        const objects = await allHave("core");
+        assert.deepEqual(
+          objects.map(({ metadata }) => metadata.uid),
+          uids,
+        );
+        for (const {
+          kind,
+          metadata: { labels: own = {}, annotations = {} },
+        } of objects)
+          assert.deepEqual(
+            [own["tier"], own["backup"], annotations["owner"], annotations["argocd.argoproj.io/tracking-id"]],
+            [undefined, kind === "Secret" ? "daily" : undefined, commonAnnotations.owner, undefined],
+            kind,
+          );
+      },
+    );
   });
 });

@@ -5,7 +5,10 @@ import { PublicationRefusedError } from "../../../agent/publish/PublicationRefus
 import { renderPeers } from "../../../lib/contract/renderPeers.ts";
 import { ApiError } from "../../../lib/kube/ApiError.ts";
 import type { Lease } from "../../../lib/kube/election/Lease.ts";
+import { HttpKubeApi } from "../../../lib/kube/http/HttpKubeApi.ts";
 import type { ConfigMap } from "../../../lib/kube/KubeObject.ts";
+import { systemClock } from "../../../lib/runtime/Clock.ts";
+import { eventuallySays, outcome } from "../../../testkit/api/outcome.ts";
 import { useControlPlane } from "../../../testkit/api/control-plane/useControlPlane.ts";
 import { eventually, patience } from "../../../testkit/time/eventually.ts";
 import { patientCall } from "../../../testkit/api/neverAborted.ts";
@@ -52,7 +55,16 @@ describe("publishing on a real API server, behind the fence", { skip: control.sk
   };
 
   before(async () => {
-    if (!control.skip) scene = await AgentsOnServer.install(control);
+    if (control.skip) return;
+    scene = await AgentsOnServer.install(control);
+    // A new policy takes a moment to take effect.
+    const connection = control.connection((await scene.chart.agent("probe")).token);
+    const api = new HttpKubeApi({ connection, clock: systemClock });
+    const patch = { type: "merge", body: { data: { revision: "0.1" } } } as const;
+    await eventuallySays(/held by nobody/, () =>
+      outcome(api.patch(list(), patch, { ...call, dryRun: true })),
+    );
+    api.close();
   });
   afterEach(async () => {
     await Promise.all(candidates.splice(0).map((each) => each.stop()));

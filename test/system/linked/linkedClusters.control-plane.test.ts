@@ -87,51 +87,59 @@ describe("three clusters with a validator each", { skip }, () => {
     await rm(directory, { recursive: true, force: true });
   });
 
-  it("have their Cores connected, and list each other's", async () => {
-    await eventually("all three are connected", longPatience, () => areConnected(three()));
-    await eventually("west lists all", patience, async () => (await west.listed()).length === 3);
-    assert.deepEqual(await west.listed(), all);
-  });
+  it("stay one network through a new validator, a restored backup and broken links", async (context) => {
+    await context.test("have their Cores connected, and list each other's", async () => {
+      await eventually("all three are connected", longPatience, () => areConnected(three()));
+      await eventually("west lists all", patience, async () => (await west.listed()).length === 3);
+      assert.deepEqual(await west.listed(), all);
+    });
 
-  it("connect a new one that another cluster lists", async () => {
-    backup = await ServerBackup.take(first);
-    await makeOld();
-    await east.addValidator("late", address);
-    await eventually("east lists it", patience, async () => (await east.listed()).includes("late"));
-    await eventually("all four are connected", longPatience, () =>
-      areConnected([...three(), east.core("late-0")]),
+    await context.test("connect a new one that another cluster lists", async () => {
+      backup = await ServerBackup.take(first);
+      await makeOld();
+      await east.addValidator("late", address);
+      await eventually("east lists it", patience, async () => (await east.listed()).includes("late"));
+      await eventually("all four are connected", longPatience, () =>
+        areConnected([...three(), east.core("late-0")]),
+      );
+    });
+
+    await context.test(
+      "stay connected and listed while a link is cut, and while an API server comes back from an old backup",
+      async () => {
+        // The next step requires that north's API server no longer caches this account's token as valid.
+        const account = { apiVersion: "v1", kind: "ServiceAccount", namespace: "stellar-system" };
+        await north.api.delete({ ...account, name: "stellar-peers-reader-west" }, west);
+        east.way.cut();
+        await backup.restore();
+        await keepAll();
+        east.way.mend();
+        // West accepts the old list after a minute. See LinkedClusters.test.ts.
+        await eventually("west reads the backup", longPatience, async () => {
+          return (await west.linkTo("east"))?.detail?.endsWith("older content than before");
+        });
+        await keepAll();
+      },
     );
-  });
 
-  it("stay connected and listed while a link is cut, and while an API server comes back from an old backup", async () => {
-    // The next test requires that north's API server no longer caches this account's token as valid.
-    const account = { apiVersion: "v1", kind: "ServiceAccount", namespace: "stellar-system" };
-    await north.api.delete({ ...account, name: "stellar-peers-reader-west" }, west);
-    east.way.cut();
-    await backup.restore();
-    await keepAll();
-    east.way.mend();
-    // West accepts the old list after a minute. See LinkedClusters.test.ts.
-    await eventually("west reads the backup", longPatience, async () => {
-      return (await west.linkTo("east"))?.detail?.endsWith("older content than before");
-    });
-    await keepAll();
-  });
-
-  it("keep the validators of one that refuses the account, or has another certificate, and say so", async () => {
-    const authority = /certificate-authority-data: \S+/;
-    const printed = await north.link("east");
-    const [other = ""] = authority.exec(await west.link("east")) ?? [];
-    await applyLink(east.api, printed.replace(authority, other));
-    north.way.cut();
-    north.way.mend();
-    const problems = async (): Promise<readonly unknown[]> => [
-      (await west.linkTo("north"))?.problem,
-      (await east.linkTo("north"))?.problem,
-    ];
-    await eventually("both report it", longPatience, async () => {
-      return (await problems()).join() === "refused,untrusted";
-    });
-    await keepAll();
+    await context.test(
+      "keep the validators of one that refuses the account, or has another certificate, and say so",
+      async () => {
+        const authority = /certificate-authority-data: \S+/;
+        const printed = await north.link("east");
+        const [other = ""] = authority.exec(await west.link("east")) ?? [];
+        await applyLink(east.api, printed.replace(authority, other));
+        north.way.cut();
+        north.way.mend();
+        const problems = async (): Promise<readonly unknown[]> => [
+          (await west.linkTo("north"))?.problem,
+          (await east.linkTo("north"))?.problem,
+        ];
+        await eventually("both report it", longPatience, async () => {
+          return (await problems()).join() === "refused,untrusted";
+        });
+        await keepAll();
+      },
+    );
   });
 });

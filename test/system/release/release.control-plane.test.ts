@@ -38,6 +38,23 @@ describe("a release", { skip: control.skip }, () => {
     assert.match(text, new RegExp(`"value": ?"${registry}/agent@${images.agent}"`));
   };
 
+  let isInstalled = false;
+  /** Installs the released chart, unless an earlier test has. Resolves with its path. */
+  async function install(): Promise<string> {
+    const chart = join(out, `stellar-peer-discovery-${version}.tgz`);
+    if (!isInstalled)
+      await control.helm([
+        "install",
+        "stellar-peer-discovery",
+        chart,
+        "-n",
+        "stellar-system",
+        "--create-namespace",
+      ]);
+    isInstalled = true;
+    return chart;
+  }
+
   before(async () => {
     if (control.skip) return;
     out = join(await mkdtemp(join(tmpdir(), "release-")), "artifacts");
@@ -74,15 +91,7 @@ describe("a release", { skip: control.skip }, () => {
   });
 
   it("is installed from its chart alone, with the images that it was released with", async () => {
-    const chart = join(out, `stellar-peer-discovery-${version}.tgz`);
-    await control.helm([
-      "install",
-      "stellar-peer-discovery",
-      chart,
-      "-n",
-      "stellar-system",
-      "--create-namespace",
-    ]);
+    const chart = await install();
     assertImages(await deployed());
     assert.match(await control.helm(["show", "chart", chart]), new RegExp(`home: ${home}\n`));
     const rules = [
@@ -96,6 +105,7 @@ describe("a release", { skip: control.skip }, () => {
   });
 
   it("is upgraded to with --reuse-values, and brings its own images", async () => {
+    await install();
     const newer = join(out, "..", "newer");
     await mkdir(newer);
     await run("tar", ["-xzf", join(out, `stellar-peer-discovery-${version}.tgz`), "-C", newer]);

@@ -23,6 +23,8 @@ describe("the command line in the demo's cluster", () => {
   let directory: string;
   let plane: MemoryPlane;
   let cluster: LocalCluster;
+  /** What `status` printed when all was well for the first time. */
+  let firstWell: string;
 
   before(async () => {
     directory = await mkdtemp(join(tmpdir(), "demo-commands-"));
@@ -38,6 +40,7 @@ describe("the command line in the demo's cluster", () => {
     for (const example of ["validators.yaml", "fourth-validator.yaml"])
       for (const document of parseAllDocuments(await readFile(path(`../../../examples/${example}`), "utf8")))
         await cluster.api.create(document.toJS() as KubeObject, cluster);
+    firstWell = await statusShows(allWell);
   });
 
   after(async () => {
@@ -72,13 +75,12 @@ describe("the command line in the demo's cluster", () => {
 
   const allWell = /(healthy +4 of 4 agree, can lose 1 +3 of 3[^]*){4}exit 0$/;
 
-  it("status can read everything", async () => {
-    const output = await statusShows(allWell);
+  it("status can read everything", () => {
     assert.match(
-      output,
+      firstWell,
       /^no problems found\nnote drain-unsafe.*\n( {2}.*\n)+note validators-concentrated.*\n( {2}.*\n)+\nwebhook +stellar-system\/stellar-peer-discovery, [\d.]+, 1 of 1 available/,
     );
-    assert.doesNotMatch(output, /unknown|\?/);
+    assert.doesNotMatch(firstWell, /unknown|\?/);
   });
 
   const printed = {
