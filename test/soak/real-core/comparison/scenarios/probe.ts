@@ -33,6 +33,9 @@ async function askCrowded(core: RealCore): Promise<string> {
   }
 }
 
+/** A Core without an archive or a quorum logs these in its first seconds, whether it is asked or not. */
+const ownWarnings = /stellar-history\.json|No quorums found/;
+
 const expected = {
   "a HELLO for its network": "its node id",
   "a HELLO for another network": "another network",
@@ -60,10 +63,7 @@ async function play(network: RoutedNetwork): Promise<typeof expected> {
   await network.startCaller();
   await network.until("its inbound slot is taken", async () => (await core.peers()).inbound.length === 1);
   const full = await ask(core);
-  // Core also warns, every few seconds, that it can't read its history archive.
-  const added = (await complaints()).find(
-    (line) => !before.has(line) && !line.includes("stellar-history.json"),
-  );
+  const added = (await complaints()).find((line) => !before.has(line) && !ownWarnings.test(line));
   // After the log was read: the crowd itself can make Core warn of an "unlisted inbound peer".
   const crowded = await askCrowded(core);
   return {
