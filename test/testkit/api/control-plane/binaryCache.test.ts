@@ -19,7 +19,10 @@ before(async () => {
 after(async () => rm(folder, { recursive: true }));
 
 async function cache(): Promise<string> {
-  const directory = relative(fileURLToPath(new URL("modules", import.meta.url)), folder);
+  const directory = relative(
+    fileURLToPath(new URL("../../../../testkit/api/control-plane/modules", import.meta.url)),
+    folder,
+  );
   const binaries = [{ name: "program", package: "." }];
   return binaryCache(
     { XDG_CACHE_HOME: "/cache" },
