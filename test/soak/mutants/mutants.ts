@@ -31,6 +31,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: "a failed list empties the content",
+    seed: 13,
     file: "lib/kube/reflector/Reflector.ts",
     find: "if (error instanceof ApiError) return error;",
     replace:
@@ -38,6 +39,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: "the write carries no resourceVersion",
+    seed: 12,
     file: "agent/publish/ConfigMapClient.ts",
     find: "resourceVersion: stored.resourceVersion,",
     replace: "",
@@ -57,7 +59,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: "a list that shrinks is published at once",
-    seed: 47,
+    seed: 52,
     file: "agent/publish/planPublication.ts",
     find: "if (stored.count === undefined || count * 2 >= stored.count) return undefined;",
     replace: "return undefined;",
@@ -96,6 +98,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: "the health gate is skipped",
+    seed: 4,
     file: "agent/apply/observe/decideHealth.ts",
     find: 'if (info.state !== "Synced!") return able("not-synced", `Core\'s state is ${info.state}`);',
     replace: "",
@@ -174,7 +177,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: "a list from before the picture's proof counts",
-    seed: 141,
+    seed: 123,
     file: "agent/apply/choose/choosePeers.ts",
     find: "if (mounted && isPublished && view && mounted.receivedAt > view.provenAt)",
     replace: "if (mounted && view)",
@@ -215,7 +218,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: "a leader is needed to dial",
-    seed: 26,
+    seed: 1,
     file: "agent/Agent.ts",
     find: "selection: this.#selection,",
     replace:
@@ -247,13 +250,14 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: "a list older than what was seen is believed",
+    seed: 134,
     file: "lib/kube/reflector/Reflector.ts",
     find: "if (this.#isBehind(list)) return behind();",
     replace: "",
   },
   {
     name: "DROP_PEERS=never is ignored",
-    seed: 1,
+    seed: 28,
     file: "agent/apply/slots/decideDrop.ts",
     find: "if (!isAllowed) return",
     replace: 'if (!isAllowed && input.cause === "slots-full") return',
@@ -267,14 +271,14 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: "room is made for any tenant",
-    seed: 3,
+    seed: 26,
     file: "agent/apply/slots/decideDrop.ts",
     find: 'if (!input.isOwnNamespace && !isMember) return "foreign";',
     replace: "",
   },
   {
     name: "a member of the quorum set is dropped",
-    seed: 26,
+    seed: 74,
     file: "agent/apply/slots/decideDrop.ts",
     find: " && !quorumSet.has(peer.id))",
     replace: ")",
@@ -295,28 +299,28 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: "drops that do not help go on",
-    seed: 14,
+    seed: 59,
     file: "agent/apply/slots/decideDrop.ts",
     find: 'if (input.backoff > 0) return { reason: "backoff" };',
     replace: "",
   },
   {
     name: "no room is ever made",
-    seed: 3,
+    seed: 2,
     file: "agent/apply/slots/decideDrop.ts",
     find: 'if (input.cause === "slots-full") return makeRoom(input);',
     replace: 'if (input.cause === "slots-full") return { reason: "reserved" };',
   },
   {
     name: "the agent's dials leave Core no room",
-    seed: 5,
+    seed: 6,
     file: "agent/apply/slots/leaveRoom.ts",
     find: 'if (need === "listed") return',
     replace: "if (need.length > 0) return",
   },
   {
     name: "the limit of three is unknown",
-    seed: 5,
+    seed: 6,
     file: "agent/apply/slots/slotUse.ts",
     find: "const uncalledLimit = 3;",
     replace: "const uncalledLimit = 8;",
@@ -337,35 +341,35 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: "the peer that gives most is dropped",
-    seed: 12,
+    seed: 41,
     file: "agent/apply/slots/decideDrop.ts",
     find: "spares.toSorted(leastGivingFirst(contributions, input.isOutOfSync));",
     replace: "unprotected.toSorted(leastGivingFirst(contributions, input.isOutOfSync)).toReversed();",
   },
   {
     name: "a dropped peer is not offered again",
-    seed: 2,
+    seed: 3,
     file: "agent/apply/slots/followUp.ts",
     find: 'return due && { do: "offer", connection: due.connection };',
     replace: "return undefined;",
   },
   {
     name: "a drop that stops ledgers is not undone",
-    seed: 313,
+    seed: 187,
     file: "agent/apply/slots/followUp.ts",
     find: "if (undo) return undo;",
     replace: "",
   },
   {
     name: "Core's search for its quorum is disturbed",
-    seed: 37,
+    seed: 51,
     file: "agent/apply/slots/decideDrop.ts",
     find: 'input.isOutOfSync && !isMember ? "searching" : undefined',
     replace: "undefined",
   },
   {
     name: "other namespaces get slot after slot",
-    seed: 26,
+    seed: 14,
     file: "agent/apply/slots/decideDrop.ts",
     find: 'if (input.isForeignSlotTaken) return "foreign-slot";',
     replace: "",
