@@ -115,34 +115,36 @@ describe("a mounted certificate", () => {
   });
   after(() => replica.stop());
 
-  it("is waited for, with a line that says what to look at", async () => {
-    await eventually("it is reported", patience, () =>
-      replica.log.about("tls.failed").some(({ message }) => /that the Secret exists/.test(message)),
-    );
-    assert.equal(replica.certificates.ready(), false);
-    assert.equal(replica.log.about("tls.failed").length, 1);
-  });
+  it("is followed from before it exists", async (context) => {
+    await context.test("is waited for, with a line that says what to look at", async () => {
+      await eventually("it is reported", patience, () =>
+        replica.log.about("tls.failed").some(({ message }) => /that the Secret exists/.test(message)),
+      );
+      assert.equal(replica.certificates.ready(), false);
+      assert.equal(replica.log.about("tls.failed").length, 1);
+    });
 
-  it("is served once it is there, and its CA is nobody's business here", async () => {
-    await replica.mount(await issue());
-    await eventually("it is ready", patience, () => replica.certificates.ready());
-    const [served] = replica.served;
-    assert.ok(served);
-    assert.equal(await handshake(served, authority.certificate, name), undefined);
-  });
+    await context.test("is served once it is there, and its CA is nobody's business here", async () => {
+      await replica.mount(await issue());
+      await eventually("it is ready", patience, () => replica.certificates.ready());
+      const [served] = replica.served;
+      assert.ok(served);
+      assert.equal(await handshake(served, authority.certificate, name), undefined);
+    });
 
-  it("is served after it was renewed", async () => {
-    await replica.mount(await issue());
-    await eventually("the next one is served", patience, () => replica.served.length === 2);
-  });
+    await context.test("is served after it was renewed", async () => {
+      await replica.mount(await issue());
+      await eventually("the next one is served", patience, () => replica.served.length === 2);
+    });
 
-  it("that can't be used leaves the last one as it is", async () => {
-    const [good, other] = [await issue(), await issue()];
-    await replica.mount({ certificate: good.certificate, privateKey: other.privateKey });
-    await eventually("it is reported", patience, () =>
-      replica.log.about("tls.failed").some(({ message }) => /does not match/.test(message)),
-    );
-    assert.equal(replica.served.length, 2);
-    assert.ok(replica.certificates.ready());
+    await context.test("that can't be used leaves the last one as it is", async () => {
+      const [good, other] = [await issue(), await issue()];
+      await replica.mount({ certificate: good.certificate, privateKey: other.privateKey });
+      await eventually("it is reported", patience, () =>
+        replica.log.about("tls.failed").some(({ message }) => /does not match/.test(message)),
+      );
+      assert.equal(replica.served.length, 2);
+      assert.ok(replica.certificates.ready());
+    });
   });
 });

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { after, before, describe, it } from "node:test";
+import { after, before, beforeEach, describe, it } from "node:test";
 import { HttpKubeApi } from "../../../../lib/kube/http/HttpKubeApi.ts";
 import type { KubeObject } from "../../../../lib/kube/KubeObject.ts";
 import type { DroppedObject } from "../../../../lib/kube/ObjectFilter.ts";
@@ -53,9 +53,11 @@ describe("large objects of other users", () => {
     memory = new MemoryApi({ clock: systemClock });
     await openNamespace(memory, "here");
     server = await MemoryApiServer.start({ api: memory });
-    dropped = [];
     const onDropped = (one: DroppedObject): void => void dropped.push(one);
     api = new HttpKubeApi({ clock, connection: server.adminConnection, keep, onDropped });
+  });
+  beforeEach(() => {
+    dropped = [];
   });
   after(async () => {
     api.close();

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { after, describe, it } from "node:test";
+import { after, beforeEach, describe, it } from "node:test";
 import { openCluster } from "../../../../cli/cluster/openCluster.ts";
 import { HttpKubeApi } from "../../../../lib/kube/http/HttpKubeApi.ts";
 import { loadKubeConnection } from "../../../../lib/kube/loadKubeConnection.ts";
@@ -26,6 +26,7 @@ for (const protocol of ["HTTP/2", "HTTP/1.1"] as const)
   describe(`a server that speaks ${protocol}`, async () => {
     const server = await TrustServer.start(protocol);
     const proxy = await ConnectProxy.start(new URL(server.url));
+    beforeEach(() => void server.paths.splice(0));
     after(() => {
       proxy.close();
       server.close();

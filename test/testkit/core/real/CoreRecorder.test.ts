@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { after, before, describe, it } from "node:test";
+import { afterEach, beforeEach, describe, it } from "node:test";
 import { systemClock } from "../../../../lib/runtime/Clock.ts";
 import { FakeCore } from "../../../../testkit/core/fake/FakeCore.ts";
 import { FakeNetwork } from "../../../../testkit/core/fake/FakeNetwork.ts";
@@ -8,16 +8,16 @@ import { freePort } from "../../../../testkit/network/freePort.ts";
 import { CoreRecorder } from "../../../../testkit/core/real/CoreRecorder.ts";
 
 describe("the proxy between an agent and its Core", () => {
-  const network = new FakeNetwork();
-  const make = (name: string, address: string): FakeCore =>
-    new FakeCore({ clock: systemClock, network, name, address, passphrase: "p" });
-  const core = make("alpha", "10.0.0.1:11625");
-  const other = make("beta", "10.0.0.2:11625");
+  let core: FakeCore;
+  let other: FakeCore;
   let recorder: CoreRecorder;
   let url: string;
   const ask = async (path: string): Promise<Response> => fetch(url + path);
 
-  before(async () => {
+  beforeEach(async () => {
+    const common = { clock: systemClock, network: new FakeNetwork(), passphrase: "p" };
+    core = new FakeCore({ ...common, name: "alpha", address: "10.0.0.1:11625" });
+    other = new FakeCore({ ...common, name: "beta", address: "10.0.0.2:11625" });
     await core.start();
     await other.start();
     const port = await freePort();
@@ -25,7 +25,7 @@ describe("the proxy between an agent and its Core", () => {
     recorder = new CoreRecorder({ port, corePort: core.port });
     await recorder.open();
   });
-  after(async () => {
+  afterEach(async () => {
     await recorder.close();
     await core.stop();
     await other.stop();
