@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { describe, it } from "node:test";
+import { beforeEach, describe, it } from "node:test";
 import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
 import { describeDropped, ObjectFilter } from "../../../lib/kube/ObjectFilter.ts";
 import { type FieldTree, keepFields } from "../../../lib/kube/keepFields.ts";
@@ -46,9 +46,13 @@ function node(namespace: string, number: number): KubeObject {
 }
 
 describe("thousands of small objects in one namespace", () => {
-  const reported: string[] = [];
   const fields = { StellarNode: { characters: 1_000, fields: { metadata: true } } } as const;
-  const filter = new ObjectFilter(fields, (dropped) => reported.push(describeDropped(dropped)));
+  let reported: string[];
+  let filter: ObjectFilter;
+  beforeEach(() => {
+    reported = [];
+    filter = new ObjectFilter(fields, (dropped) => reported.push(describeDropped(dropped)));
+  });
   const held = (namespace: string, from: number, to: number): number =>
     Array.from({ length: to - from }, (_, index) => filter.cut(node(namespace, from + index))).filter(Boolean)
       .length;
@@ -62,10 +66,12 @@ describe("thousands of small objects in one namespace", () => {
   });
 
   it("do not affect other namespaces", () => {
+    held("tenant", 0, 7_000);
     assert.equal(held("honest", 0, 5_000), 5_000);
   });
 
   it("free their space when they are deleted, and at a new list", () => {
+    held("tenant", 0, 7_000);
     filter.gone(node("tenant", 0));
     assert.equal(held("tenant", 7_000, 7_010), 1);
     filter.listing("StellarNode");
