@@ -125,13 +125,17 @@ export class RoutedNetwork extends PrivateNetwork {
    * Prepares a validator outside the cluster that closes ledgers by itself. Without a relay, it accepts calls and makes
    * none. With one, it calls that relay and accepts no calls.
    */
-  async addOutsider(identity: CoreIdentity, relay?: RealCore): Promise<Outsider> {
+  async addOutsider(
+    identity: CoreIdentity,
+    { isPrivate = false, relay }: { readonly isPrivate?: boolean; readonly relay?: RealCore } = {},
+  ): Promise<Outsider> {
     const { router } = this.#options;
     const core = await this.#create(identity, {
       quorum: [identity],
       knownPeers: relay ? [relay.address] : [],
     });
-    const host = await this.#addHost(relay ? ranges.caller : ranges.publicPeer);
+    const range = isPrivate ? ranges.privatePeer : ranges.publicPeer;
+    const host = await this.#addHost(relay ? ranges.caller : range);
     if (relay) await router.allow(host.ip, relay.host.ip);
     return new Outsider(core, host, router);
   }

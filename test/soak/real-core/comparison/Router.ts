@@ -8,14 +8,21 @@ import { RoutedHost, routerAddress } from "./RoutedHost.ts";
  * The first two bytes of each kind of address. The third is the network's number. Core takes 198.18.0.0/15, which is
  * reserved for benchmarks (RFC 2544), for public, and shares such addresses with its peers.
  */
-export const ranges = { pod: "10.244", service: "10.96", publicPeer: "198.18", caller: "198.19" } as const;
+export const ranges = {
+  pod: "10.244",
+  service: "10.96",
+  publicPeer: "198.18",
+  privatePeer: "172.16",
+  caller: "198.19",
+} as const;
 
 /**
- * Public peers only accept calls, and callers only call pods: Cores that represent the public network don't form a
+ * Outside peers only accept calls, and callers only call pods: Cores that represent the public network don't form a
  * mesh.
  */
 const refusedCalls = [
   ["-s", `${ranges.publicPeer}.0.0/16`],
+  ["-s", `${ranges.privatePeer}.0.0/16`],
   ["-d", `${ranges.caller}.0.0/16`],
   ["-s", `${ranges.caller}.0.0/16`, "-d", `${ranges.publicPeer}.0.0/16`],
 ];

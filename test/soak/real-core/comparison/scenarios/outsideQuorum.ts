@@ -39,6 +39,13 @@ interface Result {
   readonly gapSeconds: number;
 }
 
+interface Neighborhood {
+  readonly count: number;
+  readonly agents: Population["agents"];
+  /** The outsider has a private address, which Core tells nobody. */
+  readonly isPrivate?: boolean;
+}
+
 interface QuorumPair {
   readonly validator: ValidatorPod;
   readonly outsider: Outsider;
@@ -53,9 +60,10 @@ async function prepare(
   network: RoutedNetwork,
   count: number,
   agents: Population["agents"],
+  isPrivate = false,
 ): Promise<QuorumPair> {
   const outside = makeCoreIdentity("outsider");
-  const outsider = await network.addOutsider(outside);
+  const outsider = await network.addOutsider(outside, { isPrivate });
   await network.populate({
     count,
     agents,
@@ -72,10 +80,9 @@ async function prepare(
 /** The validator reaches its quorum first. Its agent starts before those of the neighbors, so that it does the dialing. */
 async function startBesideNeighbors(
   network: RoutedNetwork,
-  count: number,
-  agents: Population["agents"],
+  { agents, count, isPrivate }: Neighborhood,
 ): Promise<QuorumPair> {
-  const { outsider, validator } = await prepare(network, 1, agents);
+  const { outsider, validator } = await prepare(network, 1, agents, isPrivate);
   const neighbors = await network.addNeighbors(count);
   outsider.start();
   await startCores(network, [validator, ...neighbors]);
@@ -118,6 +125,20 @@ async function restartValidator(network: RoutedNetwork, pair: QuorumPair): Promi
   });
 }
 
+/**
+ * The worse of two restarts. In the first, Core dials the validators that have called it, and from then on picks among
+ * them as it does among KNOWN_PEERS (Peer::updatePeerRecordAfterEcho, v27.1.0).
+ */
+async function restartValidatorTwice(network: RoutedNetwork, pair: QuorumPair): Promise<Result> {
+  const first = await restartValidator(network, pair);
+  if (first.seconds === Infinity) return first;
+  const second = await restartValidator(network, pair);
+  return {
+    seconds: Math.max(first.seconds, second.seconds),
+    gapSeconds: Math.max(first.gapSeconds, second.gapSeconds),
+  };
+}
+
 /** The outsider stops just after a ledger. The time counts from when the validator's Core has lost the connection. */
 async function restartOutsider(network: RoutedNetwork, pair: QuorumPair): Promise<Result> {
   const { outsider, validator } = pair;
@@ -146,28 +167,32 @@ function compare(where: string, agents: readonly Result[], alone: readonly Resul
   ];
 }
 
-const neighborhoods = [
+const neighborhoods: readonly Neighborhood[] = [
   { count: 3, agents: "auto" },
   { count: 3, agents: "dead" },
   { count: 8, agents: "auto" },
   { count: 8, agents: "dead" },
-] as const;
+  { count: 3, agents: "dead", isPrivate: true },
+];
 
 /** Core alone plays without neighbors: it could not learn of them, because Cores don't share private addresses. */
 function withNeighbors(
   restart: (network: RoutedNetwork, pair: QuorumPair) => Promise<Result>,
 ): Comparison["play"] {
   return async (repeat) => {
-    const play = (side: string, count: number, agents: Population["agents"]): Promise<readonly Result[]> =>
+    const play = (side: string, neighborhood: Neighborhood): Promise<readonly Result[]> =>
       repeat(
         side,
-        async (network) => restart(network, await startBesideNeighbors(network, count, agents)),
-        1 + Math.floor(count / 3),
+        async (network) => restart(network, await startBesideNeighbors(network, neighborhood)),
+        1 + Math.floor(neighborhood.count / 3),
       );
-    const alone = play("alone", 0, undefined);
-    const rows = neighborhoods.map(async ({ agents, count }) => {
-      const sides = await Promise.all([play(`${agents}-${count}`, count, agents), alone]);
-      return compare(`, ${count} neighbors, dropPeers ${agents}`, ...sides);
+    const alone = play("alone", { count: 0, agents: undefined });
+    const rows = neighborhoods.map(async (neighborhood) => {
+      const { agents, count, isPrivate = false } = neighborhood;
+      const side = `${agents}-${count}${isPrivate ? "-private" : ""}`;
+      const sides = await Promise.all([play(side, neighborhood), alone]);
+      const where = `, ${count} neighbors, dropPeers ${agents}${isPrivate ? ", private address" : ""}`;
+      return compare(where, ...sides);
     });
     return (await Promise.all(rows)).flat();
   };
@@ -176,8 +201,8 @@ function withNeighbors(
 export const besideNeighbors: Comparison = {
   name: "neighbors",
   title:
-    "a validator with an outside quorum restarts beside 3 or 8 validators of another namespace and quorum",
-  play: withNeighbors(restartValidator),
+    "a validator with an outside quorum restarts twice beside 3 or 8 validators of another namespace and quorum",
+  play: withNeighbors(restartValidatorTwice),
 };
 
 export const outsideRestart: Comparison = {
@@ -193,12 +218,12 @@ async function restartOneOfFour(network: RoutedNetwork, agents: Population["agen
   await startCores(network);
   await nextLedger(network);
   await network.pass(settleSeconds);
-  return restartValidator(network, pair);
+  return restartValidatorTwice(network, pair);
 }
 
 export const fourOwn: Comparison = {
   name: "four-own",
-  title: "one of four validators restarts, whose quorum is three of them and an outside validator",
+  title: "one of four validators restarts twice, whose quorum is three of them and an outside validator",
   play: async (repeat) => {
     const sides = await Promise.all([
       repeat("agents", (network) => restartOneOfFour(network, "auto")),

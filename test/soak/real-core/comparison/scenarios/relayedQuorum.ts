@@ -47,7 +47,7 @@ async function play(
   const first = await network.startPublicPeer("idle1", idle);
   const second = await network.startPublicPeer("idle2", idle);
   const byAge: readonly RealCore[] = youngest === "relay" ? [first, second, relay] : [relay, first, second];
-  const outsider = await network.addOutsider(outside, relay);
+  const outsider = await network.addOutsider(outside, { relay });
   await network.populate({
     count: 2,
     agents,
