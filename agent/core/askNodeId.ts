@@ -1,23 +1,10 @@
-import { createHash, generateKeyPairSync, randomBytes, sign } from "node:crypto";
+import { randomBytes } from "node:crypto";
 import { once } from "node:events";
-import { type Socket, connect } from "node:net";
+import { connect } from "node:net";
 import { systemClock } from "../../lib/runtime/Clock.ts";
 import { OperationalError } from "../../lib/runtime/OperationalError.ts";
+import { NoHelloError, readHello, readMessages, writeHello } from "./overlayMessages.ts";
 import { encodeStrkey } from "./strkey.ts";
-
-/** MessageType and EnvelopeType, in Stellar-overlay.x and Stellar-ledger-entries.x. */
-const [hello, envelopeTypeAuth] = [13, 3];
-
-/** Core's own limit for messages before authentication (MAX_UNAUTH_MESSAGE_SIZE). */
-const longestMessage = 4_096;
-
-/** Seconds since 1970, in the far future. */
-const expiration = 2 ** 40;
-
-/** No Core answers at the address. */
-class NoHelloError extends OperationalError {
-  override readonly name = "NoHelloError";
-}
 
 /** A Core listens at the address, and it has another passphrase. */
 export class OtherNetworkError extends OperationalError {
@@ -31,69 +18,8 @@ export class OtherNetworkError extends OperationalError {
 /** Milliseconds to hold back a HELLO. Core waits 2 s for it (PEER_AUTHENTICATION_TIMEOUT). */
 const helloDelayMs = 250;
 
-function integer(value: number): Buffer {
-  const bytes = Buffer.alloc(4);
-  bytes.writeUInt32BE(value);
-  return bytes;
-}
-
-function hyper(value: number): Buffer {
-  const bytes = Buffer.alloc(8);
-  bytes.writeBigUInt64BE(BigInt(value));
-  return bytes;
-}
-
-function sha256(...parts: readonly Buffer[]): Buffer {
-  return createHash("sha256").update(Buffer.concat(parts)).digest();
-}
-
-/** The last 32 bytes of a public key in DER are the key itself (RFC 8410). */
-function newKeyPair() {
-  const { privateKey, publicKey } = generateKeyPairSync("ed25519");
-  return { privateKey, publicKey: publicKey.export({ type: "spki", format: "der" }).subarray(-32) };
-}
-
-/**
- * A HELLO as an unknown node would send it, with the signature that Core checks first. Version 0 makes Core end the
- * conversation right after its own HELLO, before it stores anything about the caller.
- */
-function writeHello(passphrase: string): Buffer {
-  const { privateKey, publicKey } = newKeyPair();
-  const networkId = sha256(Buffer.from(passphrase));
-  const sessionKey = randomBytes(32);
-  const signed = sha256(networkId, integer(envelopeTypeAuth), hyper(expiration), sessionKey);
-  const versions = [integer(0), integer(0), integer(0)];
-  const [versionText, listeningPort] = [integer(0), integer(1)];
-  const certificate = [sessionKey, hyper(expiration), integer(64), sign(null, signed, privateKey)];
-  const nodeId = [integer(0), publicKey];
-  const [version, sequence, nonce, code] = [integer(0), hyper(0), randomBytes(32), Buffer.alloc(32)];
-  const head = [version, sequence, integer(hello), ...versions, networkId, versionText, listeningPort];
-  const message = Buffer.concat([...head, ...nodeId, ...certificate, nonce, code]);
-  return Buffer.concat([integer(0x80000000 + message.length), message]);
-}
-
-/** The node id in a HELLO, without its record mark; undefined for any other message. */
-function readNodeId(message: Buffer): string | undefined {
-  const versionAt = 4 + 8 + 4 + 3 * 4 + 32;
-  if (message.length < versionAt + 4 || message.readUInt32BE(12) !== hello) return undefined;
-  const nodeIdAt = versionAt + 4 + 4 * Math.ceil(message.readUInt32BE(versionAt) / 4) + 4 + 4;
-  const key = message.subarray(nodeIdAt, nodeIdAt + 32);
-  return key.length === 32 ? encodeStrkey("publicKey", key) : undefined;
-}
-
-/** The first message; undefined if the connection ends before its first byte. */
-async function readMessage(socket: Socket): Promise<Buffer | undefined> {
-  let received = Buffer.alloc(0);
-  for await (const chunk of socket as AsyncIterable<Buffer>) {
-    received = Buffer.concat([received, chunk]);
-    if (received.length < 4) continue;
-    const length = received.readUInt32BE(0) & 0x7fffffff;
-    if (length > longestMessage) break;
-    if (received.length >= 4 + length) return received.subarray(4, 4 + length);
-  }
-  if (received.length === 0) return undefined;
-  throw new NoHelloError("no Core answers there");
-}
+/** It makes Core end the conversation right after its own HELLO, before it stores anything about the caller. */
+const noOverlayVersion = 0;
 
 /** Sends a HELLO and reads the answer. With `isDelayed`, the other side must wait for the HELLO. */
 async function exchangeHello(
@@ -105,13 +31,15 @@ async function exchangeHello(
   const socket = connect({ host, port: Number(port), signal });
   try {
     await once(socket, "connect");
-    const answer = readMessage(socket);
+    const answer = readMessages(socket).next();
     // A real socket needs real time.
     const pause = async (): Promise<string> => systemClock.sleep(helloDelayMs, signal).then(() => "waited");
     if (isDelayed && (await Promise.race([answer, pause()])) !== "waited")
       throw new NoHelloError("no Core answers there: the connection ends at once");
-    socket.write(writeHello(passphrase));
-    return await answer;
+    socket.write(
+      writeHello(passphrase, noOverlayVersion, { sessionKey: randomBytes(32), nonce: randomBytes(32) }),
+    );
+    return (await answer).value;
   } finally {
     socket.destroy();
   }
@@ -136,7 +64,5 @@ export async function askNodeId(address: string, passphrase: string, signal: Abo
     (await exchangeHello(address, passphrase, { isDelayed: false, signal })) ??
     (await exchangeHello(address, passphrase, { isDelayed: true, signal }));
   if (!answer) throw new OtherNetworkError();
-  const id = readNodeId(answer);
-  if (id === undefined) throw new NoHelloError("something else than a Core answers there");
-  return id;
+  return encodeStrkey("publicKey", readHello(answer).nodeId);
 }

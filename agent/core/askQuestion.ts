@@ -6,7 +6,7 @@ import type { PeerProbe } from "./PeerProbe.ts";
 import { type Finding, policyOf, type Question, type Topic } from "./Question.ts";
 
 export interface AskOptions {
-  readonly probe: PeerProbe;
+  readonly probe: Pick<PeerProbe, "identify" | "resolve">;
   readonly clock: Clock;
   readonly settings: { readonly loopbackPeers: boolean };
 }

@@ -17,7 +17,7 @@ export interface PublisherOptions {
   readonly holder: string;
   readonly view: Pick<PeerViewReader, "current" | "age" | "unchangedFor">;
   /** Asks validators of unknown networks. */
-  readonly probe: PeerProbe;
+  readonly probe: Pick<PeerProbe, "identify" | "resolve">;
   readonly settings: { readonly loopbackPeers: boolean };
   /** The passphrase of this agent's Core, if known. */
   readonly passphrase: () => string | undefined;

@@ -11,6 +11,7 @@ import { RecordedLog } from "./RecordedLog.ts";
 const nobody: PeerProbe = {
   resolve: () => Promise.reject(new Error("no name resolves here")),
   identify: () => Promise.reject(new Error("nobody answers here")),
+  call: () => Promise.reject(new Error("nobody answers here")),
 };
 
 const noDirectory: DirectoryAccess = {

@@ -4,6 +4,7 @@ import type { Plan } from "../plan/planStep.ts";
 import type { Snapshot } from "../Snapshot.ts";
 import type { ActOptions } from "./ActOptions.ts";
 import { dialPeer } from "./dialPeer.ts";
+import { takeSearchStep } from "../slots/takeSearchStep.ts";
 import { takeSlotStep } from "../slots/takeSlotStep.ts";
 import { reloadConfig } from "./reloadConfig.ts";
 
@@ -27,6 +28,9 @@ export async function takeStep(
     case "offer":
     case "undo":
       return takeSlotStep(step, { snapshot, options, history, signal });
+    case "search":
+    case "call":
+      return takeSearchStep(step, options, history, signal);
     case "reload":
       return reloadConfig(step.mounted, options, history, signal);
     case "nothing":

@@ -2,6 +2,7 @@ import { type AnyPeer, isNamed, type NamedPeer, tenantOf } from "../../../lib/co
 import type { Clock } from "../../../lib/runtime/Clock.ts";
 import type { AgentSettings } from "../../agentSettings.ts";
 import { type CorePeer, isOutbound } from "../../core/CoreApi.ts";
+import { ownPeerAddress } from "../../core/PeerProbe.ts";
 import type { PeerProbes } from "../../core/PeerProbes.ts";
 import type { Answer, Question } from "../../core/Question.ts";
 import { type PeerTarget, validatorKey } from "./PeerTarget.ts";
@@ -89,7 +90,7 @@ export class PeerTargets {
     this.#probes = probes;
     this.#own = {
       address: `${settings.pod.ip}:${settings.corePeerPort}`,
-      peerPort: `${new URL(settings.coreUrl).hostname}:${settings.corePeerPort}`,
+      peerPort: ownPeerAddress(settings),
     };
   }
 

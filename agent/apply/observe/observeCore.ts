@@ -2,6 +2,7 @@ import { type CoreInfo, isStalled } from "../../../lib/contract/status/AgentStat
 import { isAtRisk } from "../../../lib/contract/status/Quorum.ts";
 import type { Clock } from "../../../lib/runtime/Clock.ts";
 import type { Log } from "../../../lib/runtime/Log.ts";
+import { isOwnCall } from "../../core/callCore.ts";
 import type { CoreApi, CorePeer, CorePeers, CoreResult, OwnQuorum } from "../../core/CoreApi.ts";
 import type { CoreHistory } from "../history/CoreHistory.ts";
 
@@ -13,7 +14,7 @@ export interface CoreObservation {
   readonly hasRestarted: boolean;
   /** Undefined if `info` failed, because the agent then does not ask. */
   readonly peers: CoreResult<CorePeers> | undefined;
-  /** The connections in `peers`; empty if they are unknown. */
+  /** The connections in `peers`, without the agent's own call; empty if they are unknown. */
   readonly connections: readonly CorePeer[];
   /** Undefined until Core shows it. */
   readonly quorum?: OwnQuorum | undefined;
@@ -57,6 +58,6 @@ export async function observeCore(
   const quorum = isShort || !history.quorum ? await core.quorumSet(signal) : undefined;
   if (quorum?.ok) history.quorum ??= quorum.value;
   const missing = isShort && quorum?.ok ? quorum.value.missing : undefined;
-  const { connections } = peers.value;
+  const connections = peers.value.connections.filter((connection) => !isOwnCall(connection));
   return { info, answeredAt, hasRestarted, peers, connections, quorum: history.quorum, missing };
 }

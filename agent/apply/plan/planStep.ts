@@ -6,11 +6,11 @@ import type { Snapshot } from "../Snapshot.ts";
 import { decideStep, type Step } from "./decideStep.ts";
 import { nextDialAddress } from "./nextDialAddress.ts";
 import { decideSlots, type SlotsDecision } from "../slots/decideSlots.ts";
-import type { SlotSettings, SlotStep } from "../slots/SlotsInput.ts";
+import type { SearchStep, SlotSettings, SlotStep } from "../slots/SlotsInput.ts";
 
 /** What one reconcile does to Core. */
 export interface Plan {
-  readonly step: Step | SlotStep;
+  readonly step: Step | SlotStep | SearchStep;
   /** The peerString of the refused peer that the step dials. Core's count of refusals is read before such a dial. */
   readonly measured?: string | undefined;
   /** Absent while the agent must not touch Core. */

@@ -4,10 +4,11 @@ import { needsRoom } from "../identify/quorumNeed.ts";
 import { findSlotProblems } from "./findSlotProblems.ts";
 import { decideFollowUp } from "./followUp.ts";
 import { decideGiveBack } from "./giveBack.ts";
+import { helpSearch } from "./helpSearch.ts";
 import { leaveRoom } from "./leaveRoom.ts";
 import { limitTargets } from "./limitTargets.ts";
 import { planDrop } from "./planDrop.ts";
-import type { SlotsInput, SlotStep } from "./SlotsInput.ts";
+import type { SearchStep, SlotsInput, SlotStep } from "./SlotsInput.ts";
 import { slotUseOf } from "./slotUse.ts";
 import { othersTurnMs } from "./takeTurns.ts";
 
@@ -18,7 +19,7 @@ export interface SlotsDecision {
   /** The peerStrings of planned targets that must not be dialed yet. */
   readonly held: ReadonlySet<string>;
   /** The step that changes who has a slot, if one is due. It comes before any dial. */
-  readonly step: SlotStep | undefined;
+  readonly step: SlotStep | SearchStep | undefined;
   /** Why Core is not connected to peers that answer, by peerString. */
   readonly refusals: ReadonlyMap<string, PeerRefusal>;
   /** The most outbound connections that the agent asks for; undefined if Core needs no room. */
@@ -46,13 +47,14 @@ export function decideSlots(input: SlotsInput): SlotsDecision {
 
   const giveBack = decideGiveBack(use, input);
   const drops = planDrop({ ...input, snapshot: { ...snapshot, targets } }, held);
+  const search = helpSearch(use, giveBack.noRoom !== undefined, input);
   return {
     targets,
     held,
-    step: decideFollowUp(input) ?? giveBack.step ?? drops.drop,
+    step: decideFollowUp(input) ?? giveBack.step ?? drops.drop ?? search.step,
     refusals: drops.refusals,
     budget: needsRoom(snapshot.roster.need) ? use.budget : undefined,
     problems: findSlotProblems(giveBack.noRoom, input),
-    dueIn: Math.min(room.dueIn, giveBack.dueIn, drops.dueIn, ...waits.map(({ ms }) => ms)),
+    dueIn: Math.min(room.dueIn, giveBack.dueIn, drops.dueIn, search.dueIn, ...waits.map(({ ms }) => ms)),
   };
 }

@@ -32,9 +32,14 @@ export const restraintMs = 30_000;
 const paceMs = 1_000;
 
 /** True if Core is connected to its whole quorum set, so that no further dial can help it. */
-function hasAllMembers({ connections, quorum }: CoreObservation): boolean {
+export function hasAllMembers({ connections, quorum }: CoreObservation): boolean {
   const ids = new Set([quorum?.nodeId, ...connections.map(({ id }) => id)]);
   return quorum !== undefined && [...quorum.members].every((id) => ids.has(id));
+}
+
+/** True unless Core has just started and has not had its quorum yet. */
+export function hasHadItsChance({ history: { slots }, now }: SlotsInput): boolean {
+  return slots.hadQuorum || now - slots.ableSince >= startGraceMs;
 }
 
 /**
@@ -42,11 +47,12 @@ function hasAllMembers({ connections, quorum }: CoreObservation): boolean {
  * has had its chance, and those with members of its quorum set only while no peer has called: Core needs these too, and
  * with all of its slots in use it replaces a peer each minute by itself.
  */
-function findBlamed(use: SlotUse, hadItsChance: boolean, { snapshot }: SlotsInput): readonly CorePeer[] {
-  const { hasInbound, limit, ours, outbound, share } = use;
-  if (outbound < limit || outbound - ours.length >= limit || hasAllMembers(snapshot.core)) return [];
+function findBlamed(use: SlotUse, input: SlotsInput): readonly CorePeer[] {
+  const { hasInbound, limit, ours, outbound, outside, share } = use;
+  const { snapshot } = input;
+  if (outbound < limit || outside.length >= limit || hasAllMembers(snapshot.core)) return [];
   if (ours.length > share) return ours;
-  if (!hadItsChance) return [];
+  if (!hasHadItsChance(input)) return [];
   return hasInbound ? ours.filter(({ id }) => snapshot.core.quorum?.members.has(id) === false) : ours;
 }
 
@@ -76,7 +82,7 @@ export function decideGiveBack(use: SlotUse, input: SlotsInput): GiveBack {
   const isStarting = now - history.slots.ableSince < startGraceMs;
   const yields = history.slots.yieldedAt.filter((at) => now - at < yieldWindowMs);
   const isUnsettled = isStarting || now < history.slots.nextDialAt;
-  const blamed = findBlamed(use, history.slots.hadQuorum || !isStarting, input);
+  const blamed = findBlamed(use, input);
   if (blamed.length === 0) return { dueIn: isUnsettled && lacksQuorum(input) ? paceMs : Infinity };
   if (!surelyLacksQuorum(input)) return { dueIn: Math.max(paceMs, stallsInMs(core.info.value)) };
   if (isStarting && roster.need === "unknown") return { dueIn: paceMs };

@@ -19,7 +19,7 @@ export interface Allocation {
  * Core's first dials come 2 s after its start (OverlayManagerImpl::start, v27.1.0), and the agents of other validators
  * notice a new Core within a second.
  */
-const headStartMs = 3_000;
+export const headStartMs = 3_000;
 
 /** Between reconciles while a dial waits for the end of another. */
 const handshakePaceMs = 250;

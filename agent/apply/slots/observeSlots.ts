@@ -3,17 +3,19 @@ import type { AgentSettings } from "../../agentSettings.ts";
 import { type CoreApi, type CorePeer, isOutbound } from "../../core/CoreApi.ts";
 import type { CoreHistory } from "../history/CoreHistory.ts";
 import { isRefused, validatorKey } from "../identify/PeerTarget.ts";
+import { needsRoom } from "../identify/quorumNeed.ts";
 import type { Snapshot } from "../Snapshot.ts";
 import { evidenceLifetimeMs } from "./decideDrop.ts";
 import type { Trial, TrialEvidence } from "./history/judgeTrial.ts";
 import type { SlotSample } from "./history/Refusals.ts";
 import type { SlotHistory } from "./history/SlotHistory.ts";
 import { dropSettingOf } from "./SlotsInput.ts";
+import { slotUseOf } from "./slotUse.ts";
 
 interface ObserveOptions {
   readonly core: Pick<CoreApi, "messageCounts" | "refusedOutbound">;
   readonly clock: Clock;
-  readonly settings: Pick<AgentSettings, "dropPeers" | "reload">;
+  readonly settings: Pick<AgentSettings, "dropPeers" | "maxDialedPeers" | "reload">;
 }
 
 /** Before the agent asks again for a count that Core failed to give. */
@@ -81,6 +83,8 @@ export async function observeSlots(
   if (snapshot.peering.health.verdict === "healthy") slots.healthyAt = snapshot.at;
   if (info.ok && info.value.ledgerNumber !== slots.ledger?.number)
     slots.ledger = { number: info.value.ledgerNumber, seenAt: snapshot.at };
+  if (needsRoom(snapshot.roster.need))
+    slots.search.observe(slotUseOf({ history, settings, snapshot }).outside, slots.healthyAt === snapshot.at);
 
   const refused = snapshot.targets.filter(isRefused);
   refusals.observe(

@@ -1,9 +1,12 @@
+import type { AgentSettings } from "../../agentSettings.ts";
 import { type CorePeer, isOutbound } from "../../core/CoreApi.ts";
 import { hostOf } from "./describeOutbound.ts";
 import type { SlotsInput } from "./SlotsInput.ts";
 
 /** How Core's outbound slots are used, and how many of them the agent may fill. */
 export interface SlotUse {
+  /** Core's TARGET_PEER_CONNECTIONS, as far as the agent knows. */
+  readonly slots: number;
   readonly hasInbound: boolean;
   /** Core dials by itself while it has fewer outbound peers. */
   readonly limit: number;
@@ -11,43 +14,48 @@ export interface SlotUse {
   readonly outbound: number;
   /** Those that are listed validators. The agent can't tell who dialed them, so it counts them all as its own. */
   readonly ours: readonly CorePeer[];
-  /** The most of those that leave Core room. */
+  /** The others. */
+  readonly outside: readonly CorePeer[];
+  /** The most validators that leave Core room. */
   readonly share: number;
   /** The agent dials while it has fewer. */
   readonly budget: number;
+}
+
+interface UseInput extends Pick<SlotsInput, "history" | "snapshot"> {
+  readonly settings: Pick<AgentSettings, "maxDialedPeers">;
 }
 
 /**
  * Core's limit while no peer has called it, whatever its slots (MIN_INBOUND_FACTOR, availableOutboundAuthenticatedSlots in
  * src/overlay/OverlayManagerImpl.cpp, v27.1.0). Connections made by `/connect` count.
  */
-const uncalledLimit = 3;
+export const uncalledLimit = 3;
 
 /** The outbound slots that stay with other peers: half, rounded down, and at least one. */
 export function reservedSlots(slots: number): number {
   return Math.max(1, Math.floor(slots / 2));
 }
 
-/** `slots`: Core's TARGET_PEER_CONNECTIONS, as far as the agent knows. */
 export function measureSlotUse(
   connections: readonly CorePeer[],
   isOurs: (connection: CorePeer) => boolean,
   slots: number,
 ): SlotUse {
   const outbound = connections.filter(isOutbound);
-  const ours = outbound.filter(isOurs);
+  const { ours = [], outside = [] } = Object.groupBy(outbound, (each) => (isOurs(each) ? "ours" : "outside"));
   const hasInbound = connections.some(
     ({ authenticated, direction }) => authenticated && direction === "inbound",
   );
   const limit = hasInbound ? slots : Math.min(slots, uncalledLimit);
   const share = Math.max(1, Math.min(limit - 1, slots - reservedSlots(slots)));
   // Core may have fewer slots than the agent thinks. Until it holds one by itself, a third dial could take its last.
-  const budget = ours.length < outbound.length ? share : Math.min(share, uncalledLimit - 1);
-  return { hasInbound, limit, outbound: outbound.length, ours, share, budget };
+  const budget = outside.length > 0 ? share : Math.min(share, uncalledLimit - 1);
+  return { slots, hasInbound, limit, outbound: outbound.length, ours, outside, share, budget };
 }
 
 /** Core does not show its configuration. Until it refuses a peer for lack of a slot, MAX_DIALED_PEERS stands for it. */
-function believedSlots({ history, settings }: SlotsInput): number {
+function believedSlots({ history, settings }: UseInput): number {
   const { hasBeenFull, mostOutbound } = history.slots.refusals;
   // PREFERRED_PEERS_ONLY looks like full slots, however few peers Core has.
   const assumed = hasBeenFull ? Math.min(settings.maxDialedPeers, uncalledLimit) : settings.maxDialedPeers;
@@ -55,7 +63,7 @@ function believedSlots({ history, settings }: SlotsInput): number {
 }
 
 /** Applies measureSlotUse. A connection with a validator at an unlisted address, such as a Service's, is Core's own. */
-export function slotUseOf(input: SlotsInput): SlotUse {
+export function slotUseOf(input: UseInput): SlotUse {
   const { core, stale, targets } = input.snapshot;
   const addresses = [
     ...targets.flatMap((target) => target.addresses),

@@ -104,7 +104,7 @@ describe("an agent whose Core has no free outbound slot", () => {
 
   for (const setting of ["", "never", "dead"])
     it(`drops nothing with DROP_PEERS "${setting}", and logs the cure once`, async () => {
-      await crowded({ setting, validators: 2 });
+      await crowded({ ...selfSufficient, setting, validators: 2 });
       scene.publish().run();
       await scene.clock.advance(10 * minute);
       assert.deepEqual([dropped(), why("v2")], [[], ["slots-full", "disabled"]]);
@@ -251,7 +251,10 @@ describe("an agent whose Core has no free outbound slot", () => {
   });
 
   it("drops nothing if Core does not show who refuses", async () => {
-    await crowded({ wrap: () => ({ refusedOutbound: async () => coreFailure("unreadable", "no meter") }) });
+    await crowded({
+      ...selfSufficient,
+      wrap: () => ({ refusedOutbound: async () => coreFailure("unreadable", "no meter") }),
+    });
     scene.publish().run();
     await scene.clock.advance(5 * minute);
     assert.deepEqual([dropped(), why("v2")], [[], ["unknown", undefined]]);

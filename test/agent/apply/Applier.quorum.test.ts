@@ -48,9 +48,14 @@ async function longestGap(milliseconds: number): Promise<number> {
 }
 
 /** v1 needs `top`, which it has in KNOWN_PEERS. The listed validators never call, and have quorums of their own. */
-function besideOthers(listed: readonly Peer[], setting = "auto", source = "view"): CoreModel {
-  const core = { knownPeers: [outsideAt(1)], ...needing("v1", "top") };
-  scene = new ApplierAmongCores({ validators: 1, environment: { DROP_PEERS: setting }, core });
+function besideOthers(
+  listed: readonly Peer[],
+  setting = "auto",
+  { source = "view", slots = 8 } = {},
+): CoreModel {
+  const core = { outboundSlots: slots, knownPeers: [outsideAt(1)], ...needing("v1", "top") };
+  const environment = { DROP_PEERS: setting, MAX_DIALED_PEERS: String(slots) };
+  scene = new ApplierAmongCores({ validators: 1, environment, core });
   for (const peer of listed) scene.join(peer, { passive: true, ...needing(peer.name) });
   if (source === "view") scene.publish([makeValidator(1), ...listed]);
   else scene.mount([makeValidator(1), ...listed]);
@@ -81,7 +86,7 @@ describe("an agent whose Core needs a validator that is not listed", () => {
       });
 
   it("follows the same rule with the mounted list", async () => {
-    besideOthers(siblings, "auto", "file");
+    besideOthers(siblings, "auto", { source: "file" });
     scene.run().core.start();
     await scene.clock.advance(minute);
     assert.deepEqual([scene.selection.status().source, ours().length], ["file", 2]);
@@ -151,11 +156,7 @@ describe("an agent whose Core needs a validator that is not listed", () => {
       await scene.clock.advance(1_000);
       top.start();
       await scene.run().clock.advance(45_000);
-      const { core, noRoom } = scene.status();
-      assert.deepEqual(
-        [core.verdict, noRoom?.noDrop],
-        setting === "auto" ? ["healthy", undefined] : ["able", "disabled"],
-      );
+      assert.deepEqual([scene.status().core.verdict, dropped().length > 0], ["healthy", setting === "auto"]);
     });
 
   for (const isMember of [false, true])
@@ -210,17 +211,15 @@ describe("an agent whose Core needs a validator that is not listed", () => {
     assert.ok(ours().length <= 2, ours().join());
   });
 
-  /** An older agent has dialed three validators, and `top` restarts. */
+  /** Core has three slots. While `top` restarts, it gives the last one to a third validator. */
   async function loseQuorum(setting: string): Promise<void> {
-    const listed = [...siblings.slice(0, 2), ...tenants(1)];
-    const top = besideOthers(listed, setting);
-    scene.core.start();
-    await scene.clock.advance(10_000);
-    for (const { peerString } of listed) scene.network.connect(scene.core, peerString);
-    await scene.run().clock.advance(minute);
-    assert.deepEqual(dropped(), []);
-    top.stop();
+    const [stranger = makeValidator(20)] = tenants(1);
+    const top = besideOthers([...siblings.slice(0, 2), stranger], setting, { slots: 3 });
+    scene.run().core.start();
+    await scene.clock.advance(minute);
+    assert.deepEqual([dropped(), outbound()], [[], ["top", "v2", "v3"]]);
     top.start();
+    scene.network.connect(scene.core, stranger.peerString);
   }
 
   it("gives a slot back once Core has lost its quorum, that of another namespace first", async () => {

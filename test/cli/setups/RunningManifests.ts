@@ -255,6 +255,7 @@ export class RunningManifests {
     const probe = new ModelProbe(this.network, core);
     return {
       resolve: (host) => probe.resolve(host),
+      call: (...all) => probe.call(...all),
       identify: (address, ...rest) =>
         address.startsWith("127.") || this.network.coreAt(core.address)
           ? probe.identify(address, ...rest)

@@ -33,6 +33,8 @@ export class OutsideQuorum {
   readonly tellsSlots: boolean;
   readonly #options: OutsideQuorumOptions;
   readonly #cores: CoreModel[] = [];
+  /** Core tells no private address. */
+  readonly #range: string;
   readonly #validator: CoreModel;
   readonly #configuration: Partial<CoreModelOptions>;
   /** Probability that a new pod has no database. */
@@ -44,6 +46,7 @@ export class OutsideQuorum {
     const { network, random } = options;
     this.#options = options;
     network.keepTwinsIn(new FakeNetwork({ random: random.fork() }));
+    this.#range = random.pick(["198.18", "198.18", "172.16"]);
     this.#validator = this.#start(outsideName, outsideName);
     const isTight = random.chance(hasTightSlots);
     this.path = isTight || random.chance(0.3) ? this.#start("relay", outsideName) : this.#validator;
@@ -112,7 +115,7 @@ export class OutsideQuorum {
       clock,
       network,
       name,
-      address: `198.18.1.${this.#cores.length + 1}:11625`,
+      address: `${this.#range}.1.${this.#cores.length + 1}:11625`,
       passphrase: usualNetwork.passphrase,
       passive: true,
       quorumMember: false,

@@ -81,7 +81,8 @@ function isFullUnseen({ core, maxDialedPeers }: ValidatorPod): boolean {
   return outbound >= core.outboundSlots && outbound < effectiveLimit(maxDialedPeers, connections);
 }
 
-/** An agent that may not give a slot back has to say that Core lacks one. */
-function isReported(agent: SimulatedAgent, { dropPeers }: ValidatorPod): boolean {
-  return dropPeers !== "auto" && agent.status().apply.noRoom !== undefined;
+/** Only a drop helps a Core that uses all of its slots. An agent that may not drop has to say so. */
+function isReported(agent: SimulatedAgent, { core, dropPeers }: ValidatorPod): boolean {
+  const isFull = outboundOf(core.options.network.connectionsOf(core)).length >= core.outboundSlots;
+  return isFull && dropPeers !== "auto" && agent.status().apply.noRoom !== undefined;
 }

@@ -41,6 +41,19 @@ export class RoomRules {
       );
   }
 
+  /**
+   * Called before a connect request. True if it helps Core's search: Core knows the address, which is no validator's,
+   * and lacks the outside peers that it would have alone.
+   */
+  isSearch({ look }: SimulatedAgent, { core }: ValidatorPod, address: string): boolean {
+    const { origins, peering } = this.#world;
+    const outside = outboundOf(look?.connections ?? []).filter(
+      ({ other }) => !origins.isValidator(other) && !peering.isStatic(other),
+    );
+    const lacksPeers = outside.length < (look?.isClosing === true ? 1 : 3);
+    return lacksPeers && core.database.peers.get(address) !== undefined;
+  }
+
   /** Why the agent must not give Core a slot back now, if it must not. */
   objectionToGivingBack(
     { look, quorumSet }: SimulatedAgent,

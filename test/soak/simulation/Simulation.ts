@@ -338,6 +338,7 @@ export class Simulation {
     const isListed = other !== undefined && (this.origins.isValidator(other) || this.peering.isStatic(other));
     if (isListed) this.roomRules.dialing(agent, pod, address);
     else if (this.droppedPeerRules.dialing(agent, pod, address)) return;
+    else if (other && this.roomRules.isSearch(agent, pod, address)) return;
     this.#coreRules.connecting(agent.process.name, pod.core, own, address, fresh);
     this.sourceRules.dialing(agent, pod, address, this.#cores.has(address));
   }

@@ -16,6 +16,11 @@ interface PeerRecord {
 /** REALLY_DEAD_NUM_FAILURES_CUTOFF. */
 const mostFailures = 120;
 
+/** Core tells a caller no address with more failures (MAX_FAILURES), and none of these (PeerBareAddress::isPrivate). */
+const mostToldFailures = 10;
+
+const privateAddress = /^(10|192\.168|172\.(1[6-9]|2\d|3[01]))\./;
+
 /** The base backoff in seconds, and the maximum number of doublings (computeBackoff in PeerManager.cpp). */
 const backoffUnit = 10;
 
@@ -74,6 +79,14 @@ class PeerTable {
       if (record.type === type && record.nextAttempt <= now && record.failures <= mostFailures)
         found.push(address);
     return found;
+  }
+
+  /** What Core tells a caller: first the addresses that it has dialed (PeerManager::getPeersToSend). */
+  told(): readonly string[] {
+    return [...this.#records]
+      .filter(([address, { failures }]) => failures <= mostToldFailures && !privateAddress.test(address))
+      .toSorted(([, a], [, b]) => Number(a.type === "inbound") - Number(b.type === "inbound"))
+      .map(([address]) => address);
   }
 
   /** Removes the entry if it has failed 120 times. Core checks this when a connection ends. */

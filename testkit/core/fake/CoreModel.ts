@@ -168,6 +168,8 @@ export class CoreModel {
   address: string;
   /** The meter `overlay.outbound.cancel`: outbound peers that it has refused since its start. */
   refusedOutbound = 0;
+  /** Inbound peers that are no Core, such as its agent. `/peers` does not show them here. */
+  guests = 0;
   #startedOn = "";
 
   constructor(options: CoreModelOptions) {

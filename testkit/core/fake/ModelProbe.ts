@@ -11,6 +11,8 @@ export class ModelProbe implements PeerProbe {
   readonly names = new Map<string, readonly string[]>();
   /** The queries, in order. */
   readonly asked: string[] = [];
+  /** When each call began, in monotonic milliseconds. */
+  readonly calls: number[] = [];
   readonly #network: FakeNetwork;
   readonly #own: CoreModel;
 
@@ -34,5 +36,18 @@ export class ModelProbe implements PeerProbe {
     if (core.passphrase === passphrase) return core.key;
     await this.#own.options.clock.sleep(refusal, signal);
     throw new OtherNetworkError();
+  }
+
+  async call(address: string, _passphrase: string, signal: AbortSignal): Promise<readonly string[]> {
+    const core = this.#own;
+    this.calls.push(core.options.clock.monotonic());
+    if (!core.running) throw new Error(`connect ECONNREFUSED ${address}`);
+    const change = (by: number): void => {
+      core.settle();
+      if (core.options.preferredOnly !== true && core.inboundSlots > 0) core.guests += by;
+    };
+    change(1);
+    signal.addEventListener("abort", () => change(-1), { once: true });
+    return core.database.peers.told();
   }
 }

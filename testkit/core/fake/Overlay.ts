@@ -204,7 +204,7 @@ export class Overlay {
   #tick(core: CoreModel): void {
     const { links } = this.#options;
     const { inbound, outbound } = links.slots(core);
-    const target = inbound === 0 ? uncalledTarget : core.outboundSlots;
+    const target = inbound + core.guests === 0 ? uncalledTarget : core.outboundSlots;
     if (core.options.preferredPeers) {
       const replaceable = this.#notPreferred(core, "outbound").length;
       this.#dialKnown(core, "preferred", Math.max(0, target - outbound) + replaceable);
@@ -235,14 +235,21 @@ export class Overlay {
     return false;
   }
 
+  /**
+   * Core reads `most` adjacent rows from a random place in its table, and only then leaves out the peers that it is
+   * connected to (PeerManager::loadRandomPeers, RandomPeerSource::getRandomPeers).
+   */
   #dialKnown(core: CoreModel, type: PeerType, most: number): void {
+    if (most === 0) return;
     const { links, random, timeline } = this.#options;
-    const due = core.database.peers.due(type, timeline.now).filter((address) => {
+    const due = core.database.peers.due(type, timeline.now);
+    const offset = due.length > most ? Math.floor(random.next() * (due.length - most + 1)) : 0;
+    const picked = due.slice(offset, offset + most).filter((address) => {
       const link = links.find(core, address, timeline.now);
       return !link || (type === "inbound" && link.callee === core);
     });
-    for (let count = 0; count < most && due.length > 0; count += 1) {
-      const [address] = due.splice(Math.floor(random.next() * due.length), 1);
+    while (picked.length > 0) {
+      const [address] = picked.splice(Math.floor(random.next() * picked.length), 1);
       if (address !== undefined) this.dial(core, address, type === "inbound");
     }
   }

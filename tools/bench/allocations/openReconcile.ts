@@ -33,7 +33,7 @@ export function openReconcile(validators: number): () => Promise<unknown> {
   const { signal } = new AbortController();
   const applier = new Applier({
     core,
-    probe: { resolve: async () => [], identify: async () => "" },
+    probe: { resolve: async () => [], identify: async () => "", call: async () => [] },
     selection: { choose: () => chosen, changesIn: () => Infinity, differsFor: () => 0 },
     mounted: { present: () => undefined },
     clock,

@@ -3,6 +3,7 @@ import type { Connection } from "../Connection.ts";
 import { type BackoffNotice, DropBackoff } from "./DropBackoff.ts";
 import { DroppedPeers } from "./DroppedPeers.ts";
 import { Refusals } from "./Refusals.ts";
+import { Search } from "./Search.ts";
 
 /**
  * What the agent has learned about the slots of one run of Core, whose configuration may differ in the next. Times are
@@ -11,6 +12,7 @@ import { Refusals } from "./Refusals.ts";
 export class SlotHistory {
   readonly refusals = new Refusals();
   readonly droppedPeers = new DroppedPeers();
+  readonly search = new Search();
   readonly dropBackoff: DropBackoff;
   /** When this agent first found Core able to take peers. */
   ableSince = Infinity;
@@ -40,9 +42,10 @@ export class SlotHistory {
 
 /** The history without the means to change it. */
 export interface ReadonlySlotHistory extends Readonly<
-  Omit<SlotHistory, "dropBackoff" | "droppedPeers" | "refusals">
+  Omit<SlotHistory, "dropBackoff" | "droppedPeers" | "refusals" | "search">
 > {
   readonly refusals: Pick<Refusals, "get" | "hasBeenFull" | "mostOutbound">;
+  readonly search: Pick<Search, "addresses" | "dueAtMs" | "lastDialAtMs">;
   readonly droppedPeers: Pick<DroppedPeers, "recent" | "isSpared" | "isWaiting">;
   readonly dropBackoff: Pick<
     DropBackoff,

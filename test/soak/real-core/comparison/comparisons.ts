@@ -1,4 +1,5 @@
 import type { Comparison } from "./Comparison.ts";
+import { ownCall } from "./scenarios/call.ts";
 import { fullSlots } from "./scenarios/fullSlots.ts";
 import { lostNode } from "./scenarios/lostNode.ts";
 import { besideNeighbors, fourOwn, outsideRestart } from "./scenarios/outsideQuorum.ts";
@@ -28,4 +29,5 @@ export const comparisons: readonly Comparison[] = [
   onlyRelay,
   preferredKey,
   probe,
+  ownCall,
 ];

@@ -28,10 +28,10 @@ const settleSeconds = 15;
 const headStartSeconds = 3;
 
 /**
- * From the start of Core until other agents learn of the new pod. Without this delay, chance decides whether one of
- * them calls first, and a single inbound peer lifts Core's limit of three.
+ * From the start of Core until other agents learn of the new pod, which is after Core's first tick. Otherwise, chance
+ * decides whether one of them calls first, and a single inbound peer lifts Core's limit of three.
  */
-const reportSeconds = 2;
+const reportSeconds = 3;
 
 interface Result {
   /** Until Core is connected to the outsider again. */
@@ -153,15 +153,20 @@ async function restartOutsider(network: RoutedNetwork, pair: QuorumPair): Promis
   });
 }
 
-function compare(where: string, agents: readonly Result[], alone: readonly Result[]): readonly Row[] {
+function compare(
+  where: string,
+  agents: readonly Result[],
+  alone: readonly Result[],
+  laterSeconds = tickSeconds,
+): readonly Row[] {
   const [ours = [], theirs = []] = [agents, alone].map((side) => side.map(({ seconds }) => seconds));
-  const held = inEachRun(ours, theirs, (own, cores) => own <= cores + tickSeconds);
+  const held = inEachRun(ours, theirs, (own, cores) => own <= cores + laterSeconds);
   return [
     {
       measured: `connected to the outsider${where}`,
       agents: inSeconds(ours, limitSeconds),
       alone: inSeconds(theirs, limitSeconds),
-      bound: { text: `at most ${tickSeconds} s later`, held },
+      bound: { text: `at most ${laterSeconds} s later`, held },
     },
     gapRow(`longest gap between ledgers${where}`, agents, alone),
   ];
@@ -192,7 +197,8 @@ function withNeighbors(
       const side = `${agents}-${count}${isPrivate ? "-private" : ""}`;
       const sides = await Promise.all([play(side, neighborhood), alone]);
       const where = `, ${count} neighbors, dropPeers ${agents}${isPrivate ? ", private address" : ""}`;
-      return compare(where, ...sides);
+      // Core itself has to dial a private address, and its second tick is exactly one tick later, give or take its start.
+      return compare(where, ...sides, tickSeconds + (isPrivate ? 1 : 0));
     });
     return (await Promise.all(rows)).flat();
   };

@@ -1,6 +1,7 @@
 import { once } from "node:events";
 import { connect } from "node:net";
 import { askNodeId, OtherNetworkError } from "../../../../../agent/core/askNodeId.ts";
+import { describeAnswers, watchComplaints } from "../answers.ts";
 import type { Comparison } from "../Comparison.ts";
 import { passphrase, type RoutedNetwork } from "../RoutedNetwork.ts";
 import type { RealCore } from "../../../../../testkit/core/real/RealCore.ts";
@@ -33,9 +34,6 @@ async function askCrowded(core: RealCore): Promise<string> {
   }
 }
 
-/** A Core without an archive or a quorum logs these in its first seconds, whether it is asked or not. */
-const ownWarnings = /stellar-history\.json|No quorums found/;
-
 const expected = {
   "a HELLO for its network": "its node id",
   "a HELLO for another network": "another network",
@@ -56,14 +54,12 @@ async function play(network: RoutedNetwork): Promise<typeof expected> {
     "both answer",
     async () => (await core.info()).ledger > 0 && (await choosy.info()).ledger > 0,
   );
-  const complaints = async (): Promise<readonly string[]> =>
-    (await Promise.all([core, choosy].map((each) => each.logged(/ (WARNING|ERROR|FATAL)\]/)))).flat();
-  const before = new Set(await complaints());
+  const findComplaint = await watchComplaints([core, choosy]);
   const [own, other, preferredOnly] = [await ask(core), await ask(core, "another"), await ask(choosy)];
   await network.startCaller();
   await network.until("its inbound slot is taken", async () => (await core.peers()).inbound.length === 1);
   const full = await ask(core);
-  const added = (await complaints()).find((line) => !before.has(line) && !ownWarnings.test(line));
+  const added = await findComplaint();
   // After the log was read: the crowd itself can make Core warn of an "unlisted inbound peer".
   const crowded = await askCrowded(core);
   return {
@@ -79,12 +75,5 @@ async function play(network: RoutedNetwork): Promise<typeof expected> {
 export const probe: Comparison = {
   name: "probe",
   title: "the HELLO with which an agent asks for a node id meets Cores that refuse peers",
-  play: async (repeat) => {
-    const runs: readonly Readonly<Record<string, string>>[] = await repeat("hello", play);
-    return Object.entries(expected).map(([measured, text]) => {
-      const found = runs.map((run) => run[measured]);
-      const held = found.every((answer) => answer === text);
-      return { measured, agents: [...new Set(found)].join(", "), bound: { text, held } };
-    });
-  },
+  play: async (repeat) => describeAnswers(expected, await repeat("hello", play)),
 };
