@@ -53,6 +53,17 @@ async function sampleMessages(
   slots.messages = { first: last.at - first.at < sampleLifetimeMs ? first : last, last };
 }
 
+function observeSearch(snapshot: Snapshot, { settings }: ObserveOptions, history: CoreHistory): void {
+  const { core, peering, roster } = snapshot;
+  const { ours } = slotUseOf({ history, settings, snapshot });
+  const ids = new Set(roster.nodeIds.values());
+  history.slots.search.observe(
+    core.connections.filter(isOutbound),
+    (peer) => ours.includes(peer) || ids.has(peer.id),
+    peering.health.verdict === "healthy",
+  );
+}
+
 function evidenceOf(trial: Trial, { core, targets }: Snapshot, { refusals }: SlotHistory): TrialEvidence {
   const { answer, connection, peer } =
     targets.find((each) => validatorKey(each.peer) === trial.validator) ?? {};
@@ -65,8 +76,8 @@ function evidenceOf(trial: Trial, { core, targets }: Snapshot, { refusals }: Slo
 }
 
 /**
- * Records in the history why measured dials failed, what came of earlier drops, and what each peer gives if a drop may
- * follow. It sends Core no request unless a peer is refused.
+ * Records in the history which outside peers Core has, why measured dials failed, what came of earlier drops, and what
+ * each peer gives if a drop may follow. It sends Core no request unless a peer is refused.
  */
 export async function observeSlots(
   snapshot: Snapshot,
@@ -83,8 +94,7 @@ export async function observeSlots(
   if (snapshot.peering.health.verdict === "healthy") slots.healthyAt = snapshot.at;
   if (info.ok && info.value.ledgerNumber !== slots.ledger?.number)
     slots.ledger = { number: info.value.ledgerNumber, seenAt: snapshot.at };
-  if (needsRoom(snapshot.roster.need))
-    slots.search.observe(slotUseOf({ history, settings, snapshot }).outside, slots.healthyAt === snapshot.at);
+  if (needsRoom(snapshot.roster.need)) observeSearch(snapshot, options, history);
 
   const refused = snapshot.targets.filter(isRefused);
   refusals.observe(

@@ -58,7 +58,7 @@ export async function takeSearchStep(
   const { address } = step;
   log.info(
     { event: "core.search", peer: address },
-    `Core lacks an outside peer: dialing ${address}, which it knows`,
+    `Core needs an outside peer: asking it to connect to ${address}, which it knows`,
   );
   await dialPeer(dialAddressOf(address, { tenants: [] }), options, history, signal);
   return search.dialed(address, clock.monotonic());

@@ -136,6 +136,18 @@ describe("an agent whose Core remembers validators beside its outside quorum", (
     assert.deepEqual([dialsTo(publicAddress) > 0, ...special.map(dialsTo)], [true, 0, 0, 0]);
   });
 
+  it("does not take a validator that has left the list for an outside peer", async () => {
+    const top = besideNeighbors({ neighbors: 3 });
+    scene.core.start();
+    await scene.run().clock.advance(minute);
+    const [kept, ...gone] = scene.view.peers?.slice(1) ?? [];
+    assert.ok(kept && gone.some(({ name }) => has(name)));
+    await scene.publish([makeValidator(1), kept]).clock.advance(5 * minute);
+    for (const core of [top, scene.other(21), scene.other(22)]) core.stop();
+    await scene.clock.advance(minute);
+    assert.deepEqual([...new Set(scene.log.about("core.search").map(({ peer }) => peer))], [publicAddress]);
+  });
+
   it("gives up after six tries of each kind, and reports that Core has no room", async () => {
     besideNeighbors({ neighbors: 3, core: { passive: true } }).stop();
     startWithNeighbors(3);

@@ -69,8 +69,11 @@ export class DroppedPeerRules {
     time.after(followsUpWithin, () => this.#checkFollowUp(agent, pod, drop));
   }
 
-  /** Called before a connect request. True if the address is that of a peer which a recent drop may have cost its slot. */
-  dialing(agent: SimulatedAgent, { core }: ValidatorPod, address: string): boolean {
+  /**
+   * Called before a connect request. True if the address is that of a peer which a recent drop may have cost its slot.
+   * `isSearch`: Core lacks outside peers, which is a reason to dial it again.
+   */
+  dialing(agent: SimulatedAgent, { core }: ValidatorPod, address: string, isSearch: boolean): boolean {
     const { rules, time } = this.#world;
     const drops = this.#recent(agent).filter(({ bystanders, connection }) =>
       [connection, ...bystanders].some((each) => each.address === address),
@@ -78,7 +81,7 @@ export class DroppedPeerRules {
     const own = drops.findLast(({ connection }) => connection.address === address);
     if (!own) return drops.length > 0;
     own.dials += 1;
-    if (own.dials > 1 && agent.look?.isClosing === true && drops.length === 1)
+    if (own.dials > 1 && agent.look?.isClosing === true && drops.length === 1 && !isSearch)
       rules.violated(`${agent.process.name} offers ${address} to Core again, although ledgers close`);
     const { other } = own.connection;
     const isFull = outboundOf(agent.look?.connections ?? []).length >= core.outboundSlots;

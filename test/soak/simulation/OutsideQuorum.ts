@@ -11,6 +11,9 @@ import type { Fault } from "./Fault.ts";
 /** The namespace whose validators need the one outside. Those of the other namespace have a quorum of their own. */
 const home = "east";
 
+/** Core tells no caller of an address in it. */
+export const privateRange = "172.16";
+
 const outsideName = "outside";
 
 /** Probability that two idle watchers and a relay fill all slots, so that a sibling takes a drop. */
@@ -33,7 +36,6 @@ export class OutsideQuorum {
   readonly tellsSlots: boolean;
   readonly #options: OutsideQuorumOptions;
   readonly #cores: CoreModel[] = [];
-  /** Core tells no private address. */
   readonly #range: string;
   readonly #validator: CoreModel;
   readonly #configuration: Partial<CoreModelOptions>;
@@ -46,7 +48,7 @@ export class OutsideQuorum {
     const { network, random } = options;
     this.#options = options;
     network.keepTwinsIn(new FakeNetwork({ random: random.fork() }));
-    this.#range = random.pick(["198.18", "198.18", "172.16"]);
+    this.#range = random.pick(["198.18", "198.18", privateRange]);
     this.#validator = this.#start(outsideName, outsideName);
     const isTight = random.chance(hasTightSlots);
     this.path = isTight || random.chance(0.3) ? this.#start("relay", outsideName) : this.#validator;

@@ -10,8 +10,19 @@ export class RoomRules {
   /** By Core: when its agents asked for each listed address. */
   readonly #asked = new WeakMap<CoreModel, Map<string, number[]>>();
 
+  /** By Core: the addresses that its table or its connections have had. */
+  readonly #known = new WeakMap<CoreModel, Set<string>>();
+
   constructor(world: RuleContext) {
     this.#world = world;
+  }
+
+  /** Called when an agent has read its Core's peers. */
+  looked({ look }: SimulatedAgent, { core }: ValidatorPod): void {
+    const known = this.#known.get(core) ?? new Set<string>();
+    for (const address of core.database.peers.addresses) known.add(address);
+    for (const { address } of look?.connections ?? []) known.add(address);
+    this.#known.set(core, known);
   }
 
   /**
@@ -42,7 +53,7 @@ export class RoomRules {
   }
 
   /**
-   * Called before a connect request. True if it helps Core's search: Core knows the address, which is no validator's,
+   * Called before a connect request. True if it helps Core's search: Core has known the address, which is no validator's,
    * and lacks the outside peers that it would have alone.
    */
   isSearch({ look }: SimulatedAgent, { core }: ValidatorPod, address: string): boolean {
@@ -51,7 +62,7 @@ export class RoomRules {
       ({ other }) => !origins.isValidator(other) && !peering.isStatic(other),
     );
     const lacksPeers = outside.length < (look?.isClosing === true ? 1 : 3);
-    return lacksPeers && core.database.peers.get(address) !== undefined;
+    return lacksPeers && this.#known.get(core)?.has(address) === true;
   }
 
   /** Why the agent must not give Core a slot back now, if it must not. */

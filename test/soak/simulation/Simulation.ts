@@ -187,7 +187,10 @@ export class Simulation {
       onConnect: (from, address) => this.#onConnect(from, validator, pod, address),
       time: () => this.time.monotonic(),
       hearsQuorum: () => this.cluster.network.hearsQuorum(pod.core),
-      onLook: (looking) => this.droppedPeerRules.looked(looking),
+      onLook: (looking) => {
+        this.droppedPeerRules.looked(looking);
+        this.roomRules.looked(looking, pod);
+      },
       onReload: (reloading) => {
         this.#coreRules.reloading(reloading.process.name, pod.core);
         this.sourceRules.reloading(reloading, pod);
@@ -336,9 +339,9 @@ export class Simulation {
     this.trace.add(agent.process.name, `dials ${address}`);
     const other = this.#cores.get(address);
     const isListed = other !== undefined && (this.origins.isValidator(other) || this.peering.isStatic(other));
+    const isSearch = this.roomRules.isSearch(agent, pod, address);
     if (isListed) this.roomRules.dialing(agent, pod, address);
-    else if (this.droppedPeerRules.dialing(agent, pod, address)) return;
-    else if (other && this.roomRules.isSearch(agent, pod, address)) return;
+    else if (this.droppedPeerRules.dialing(agent, pod, address, isSearch) || isSearch) return;
     this.#coreRules.connecting(agent.process.name, pod.core, own, address, fresh);
     this.sourceRules.dialing(agent, pod, address, this.#cores.has(address));
   }

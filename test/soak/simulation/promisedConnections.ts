@@ -1,6 +1,7 @@
 import type { CoreModel, FakeConnection } from "../../../testkit/core/fake/CoreModel.ts";
 import { reservedSlots } from "./DropRules.ts";
 import { isInQuorumSet } from "./isInQuorumSet.ts";
+import { privateRange } from "./OutsideQuorum.ts";
 import type { ValidatorPod } from "./Validator.ts";
 import type { Simulation } from "./Simulation.ts";
 
@@ -47,10 +48,14 @@ function mustWait(
   );
 }
 
-/** True if Core may depend on the peer, or prefers it. */
-function mayBeSpared(core: CoreModel, { other }: FakeConnection): boolean {
+/** True if Core may depend on the peer or prefers it, or if its address may be that of a validator's Service. */
+function mayBeSpared(core: CoreModel, { address, other }: FakeConnection): boolean {
   const { network } = core.options;
-  return core.prefers(other) || (network.floodOf(core).get(other)?.unique ?? 0) > 0;
+  return (
+    address.startsWith(privateRange) ||
+    core.prefers(other) ||
+    (network.floodOf(core).get(other)?.unique ?? 0) > 0
+  );
 }
 
 /** True if the pod's agent may drop a public peer for `other`, and that would help. */

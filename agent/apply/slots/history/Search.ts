@@ -23,6 +23,8 @@ const settledSeconds = 60;
 /** The outside peers that Core knows, and what the agent has tried in order to get it one. */
 export class Search {
   #addresses: readonly string[] = [];
+  /** The addresses of the outbound connections that are or were with validators. */
+  #validators: ReadonlySet<string> = new Set();
   readonly #tries = new Map<Means, Tries>();
   #lastDialAtMs = -Infinity;
 
@@ -41,9 +43,14 @@ export class Search {
     return count >= maxTries ? Infinity : lastAtMs + firstRetryMs * 2 ** (count - 1);
   }
 
-  /** `outside`: Core's outbound connections with peers that are not listed. */
-  observe(outside: readonly CorePeer[], hasQuorum: boolean): void {
-    this.#keep([...outside.map(({ address }) => address), ...this.#addresses]);
+  /** Takes Core's outbound connections. A validator that leaves the list does not become an outside peer. */
+  observe(outbound: readonly CorePeer[], isValidator: (peer: CorePeer) => boolean, hasQuorum: boolean): void {
+    const { validators = [], outside = [] } = Object.groupBy(outbound, (peer) =>
+      this.#validators.has(peer.address) || isValidator(peer) ? "validators" : "outside",
+    );
+    this.#validators = new Set(validators.map(({ address }) => address));
+    const others = this.#addresses.filter((address) => !this.#validators.has(address));
+    this.#keep([...outside.map(({ address }) => address), ...others]);
     if (hasQuorum && outside.some(({ ageSeconds = 0 }) => ageSeconds >= settledSeconds)) this.#tries.clear();
   }
 
