@@ -25,8 +25,7 @@ async function call(
       probe.call(ownPeerAddress(settings), passphrase, hangUp.signal),
     );
     const fields = { event: "core.call", purpose } as const;
-    if (purpose === "ask")
-      log.info(fields, `called Core for the outside peers that it knows: ${told.length} addresses`);
+    if (purpose === "ask") log.info(fields, "called Core to learn which outside peers it knows");
     else {
       log.info(fields, "called Core, so that it dials more than three peers in its next tick");
       await clock.sleep(holdMs, signal);

@@ -36,7 +36,6 @@ export class OutsideQuorum {
   readonly tellsSlots: boolean;
   readonly #options: OutsideQuorumOptions;
   readonly #cores: CoreModel[] = [];
-  readonly #range: string;
   readonly #validator: CoreModel;
   readonly #configuration: Partial<CoreModelOptions>;
   /** Probability that a new pod has no database. */
@@ -48,7 +47,6 @@ export class OutsideQuorum {
     const { network, random } = options;
     this.#options = options;
     network.keepTwinsIn(new FakeNetwork({ random: random.fork() }));
-    this.#range = random.pick(["198.18", "198.18", privateRange]);
     this.#validator = this.#start(outsideName, outsideName);
     const isTight = random.chance(hasTightSlots);
     this.path = isTight || random.chance(0.3) ? this.#start("relay", outsideName) : this.#validator;
@@ -112,12 +110,13 @@ export class OutsideQuorum {
   }
 
   #start(name: string, trusted: string): CoreModel {
-    const { clock, network } = this.#options;
+    const { clock, network, random } = this.#options;
+    const range = random.chance(0.3) ? privateRange : "198.18";
     const core = new CoreModel({
       clock,
       network,
       name,
-      address: `${this.#range}.1.${this.#cores.length + 1}:11625`,
+      address: `${range}.1.${this.#cores.length + 1}:11625`,
       passphrase: usualNetwork.passphrase,
       passive: true,
       quorumMember: false,
