@@ -3,6 +3,7 @@ import type { Random } from "../../../lib/runtime/Random.ts";
 import type { AgentSettings } from "../../agentSettings.ts";
 import type { PeerProbe } from "../../core/PeerProbe.ts";
 import { PeerProbes } from "../../core/PeerProbes.ts";
+import type { Answer, Question } from "../../core/Question.ts";
 import { type Exclusions, isSameExclusions, type Peering } from "../choose/assessPeering.ts";
 import type { CoreObservation } from "../observe/observeCore.ts";
 import type { PeerTarget } from "./PeerTarget.ts";
@@ -18,6 +19,8 @@ export interface Identities {
   readonly targets: readonly PeerTarget[];
   readonly stale: readonly StaleConnection[];
   readonly roster: RosterView;
+  /** Who answers at the addresses of the last `seek`. */
+  readonly outsiders: ReadonlyMap<string, Answer>;
   /** Core's own node id, if known. */
   readonly nodeId: string | undefined;
 }
@@ -46,6 +49,7 @@ export class PeerIdentifier {
   readonly #stale: StaleConnections;
   readonly #roster: Roster;
   #nodeId: string | undefined;
+  #sought: readonly Question[] = [];
 
   constructor(options: PeerIdentifierOptions) {
     this.#onChange = options.onChange;
@@ -75,7 +79,8 @@ export class PeerIdentifier {
     else this.#stale.update(core.connections, listing);
     const stale = this.#stale.current;
     const roster = this.#roster.update(peering, core);
-    if (!core.peers?.ok) return { targets: [], stale, roster, nodeId: this.nodeId };
+    const outsiders = new Map(this.#sought.map((each) => [each.address, this.#probes.get("outside", each)]));
+    if (!core.peers?.ok) return { targets: [], stale, roster, outsiders, nodeId: this.nodeId };
 
     const connections = core.connections.filter(
       (each) => !stale.some(({ connection }) => connection === each),
@@ -93,7 +98,13 @@ export class PeerIdentifier {
     this.#stale.remember(targets, listing);
     // An excluded address may have a new owner, which changes the plan.
     if (basis && !isSameExclusions(basis.excluded, this.excluded())) this.#onChange();
-    return { targets, stale, roster, nodeId: this.nodeId };
+    return { targets, stale, roster, outsiders, nodeId: this.nodeId };
+  }
+
+  /** Starts to ask who is at these addresses outside the list, and stops asking at others. */
+  seek(addresses: readonly string[], { basis }: Peering): void {
+    this.#sought = addresses.map((address) => ({ address, passphrases: [basis?.passphrase ?? ""] }));
+    this.#probes.want("outside", this.#sought);
   }
 
   /** Core's own node id. The agent asks for it only while a planned peer is unreached. */

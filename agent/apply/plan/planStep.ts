@@ -6,7 +6,8 @@ import type { Snapshot } from "../Snapshot.ts";
 import { decideStep, type Step } from "./decideStep.ts";
 import { nextDialAddress } from "./nextDialAddress.ts";
 import { decideSlots, type SlotsDecision } from "../slots/decideSlots.ts";
-import type { SearchStep, SlotSettings, SlotStep } from "../slots/SlotsInput.ts";
+import type { SearchStep } from "../slots/SearchStep.ts";
+import type { SlotSettings, SlotStep } from "../slots/SlotsInput.ts";
 
 /** What one reconcile does to Core. */
 export interface Plan {

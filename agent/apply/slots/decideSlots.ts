@@ -8,7 +8,8 @@ import { helpSearch } from "./helpSearch.ts";
 import { leaveRoom } from "./leaveRoom.ts";
 import { limitTargets } from "./limitTargets.ts";
 import { planDrop } from "./planDrop.ts";
-import type { SearchStep, SlotsInput, SlotStep } from "./SlotsInput.ts";
+import type { SearchStep } from "./SearchStep.ts";
+import type { SlotsInput, SlotStep } from "./SlotsInput.ts";
 import { slotUseOf } from "./slotUse.ts";
 import { othersTurnMs } from "./takeTurns.ts";
 
@@ -20,6 +21,8 @@ export interface SlotsDecision {
   readonly held: ReadonlySet<string>;
   /** The step that changes who has a slot, if one is due. It comes before any dial. */
   readonly step: SlotStep | SearchStep | undefined;
+  /** The outside addresses at which the agent should ask who is there. */
+  readonly sought: readonly string[];
   /** Why Core is not connected to peers that answer, by peerString. */
   readonly refusals: ReadonlyMap<string, PeerRefusal>;
   /** The most outbound connections that the agent asks for; undefined if Core needs no room. */
@@ -52,6 +55,7 @@ export function decideSlots(input: SlotsInput): SlotsDecision {
     targets,
     held,
     step: decideFollowUp(input) ?? giveBack.step ?? drops.drop ?? search.step,
+    sought: search.sought,
     refusals: drops.refusals,
     budget: needsRoom(snapshot.roster.need) ? use.budget : undefined,
     problems: findSlotProblems(giveBack.noRoom, input),

@@ -1,13 +1,17 @@
 import { addressFault } from "../../../lib/contract/ipv4.ts";
+import type { Answer } from "../../core/Question.ts";
 import { needsRoom } from "../identify/quorumNeed.ts";
 import { hasAllMembers, hasHadItsChance } from "./giveBack.ts";
 import { stallsInMs, surelyLacksQuorum } from "./lacksQuorum.ts";
 import { headStartMs } from "./leaveRoom.ts";
-import type { SearchStep, SlotsInput } from "./SlotsInput.ts";
+import type { Call, SearchStep } from "./SearchStep.ts";
+import type { SlotsInput } from "./SlotsInput.ts";
 import { type SlotUse, uncalledLimit } from "./slotUse.ts";
 
 interface Help {
   readonly step?: SearchStep;
+  /** The addresses that must answer before they are dialed. */
+  readonly sought: readonly string[];
   /** Milliseconds until this may change, or Infinity. */
   readonly dueIn: number;
 }
@@ -47,15 +51,38 @@ function findCandidates({ history, settings, snapshot }: SlotsInput): readonly s
   return history.slots.search.addresses.filter(isUsable).slice(0, maxCandidates);
 }
 
-/** The steps that can help now, the most direct first. */
-function listSteps(use: SlotUse, isHeldUp: boolean, input: SlotsInput): readonly SearchStep[] {
-  const { search } = input.history.slots;
-  const hold: readonly SearchStep[] = isHeldUp ? [{ do: "call", purpose: "hold" }] : [];
-  if (!isHindered(use, input)) return hold;
-  const dials = findCandidates(input)
-    .toSorted((a, b) => Number(search.dueAtMs(a) > -Infinity) - Number(search.dueAtMs(b) > -Infinity))
-    .map((address): SearchStep => ({ do: "search", address }));
-  return [...dials, { do: "call", purpose: "ask" }, ...hold];
+/**
+ * The candidates at which a further Core answers, members of the quorum set first. A dial to a silent one would double
+ * Core's own backoff for it (computeBackoff in src/overlay/PeerManager.cpp, v27.1.0).
+ */
+function listDials(candidates: readonly string[], { snapshot }: SlotsInput): readonly SearchStep[] {
+  const { core, outsiders, roster } = snapshot;
+  const taken = new Set([
+    core.quorum?.nodeId,
+    ...core.connections.map(({ id }) => id),
+    ...roster.nodeIds.values(),
+  ]);
+  const found = candidates.flatMap((address) => {
+    const { failure, id } = outsiders.get(address) ?? {};
+    if (id === undefined || failure !== undefined || taken.has(id)) return [];
+    return [{ address, rank: core.quorum?.members.has(id) === true ? 0 : 1 }];
+  });
+  return found.toSorted((a, b) => a.rank - b.rank).map(({ address }) => ({ do: "search", address }));
+}
+
+/** The calls that can help now. Each waits until all candidates have been asked, since a dial is more direct. */
+function listCalls(
+  use: SlotUse,
+  hasNoRoom: boolean,
+  sought: readonly string[],
+  input: SlotsInput,
+): readonly Call[] {
+  const { outsiders, roster } = input.snapshot;
+  const isUnasked = ({ failure, id }: Answer = {}): boolean => failure === undefined && id === undefined;
+  if (sought.some((address) => isUnasked(outsiders.get(address)))) return [];
+  const calls: Call[] = isHindered(use, input) ? [{ do: "call", purpose: "ask" }] : [];
+  const isCutOff = roster.need === "outside" && use.outside.length === 0 && use.outbound >= use.limit;
+  return hasNoRoom || isCutOff ? [...calls, { do: "call", purpose: "hold" }] : calls;
 }
 
 /** Milliseconds until Core may be hindered without the agent's noticing. A Core that is not healthy is watched anyway. */
@@ -80,17 +107,13 @@ export function helpSearch(use: SlotUse, hasNoRoom: boolean, input: SlotsInput):
   const { history, now, snapshot } = input;
   const { core, peering, roster } = snapshot;
   const { search } = history.slots;
-  if (!needsRoom(roster.need) || peering.others.length === 0) return { dueIn: Infinity };
-  const isCutOff = roster.need === "outside" && use.outside.length === 0 && use.outbound >= use.limit;
-  const steps =
-    use.outbound < use.slots && !hasAllMembers(core) ? listSteps(use, hasNoRoom || isCutOff, input) : [];
-  const waitsMs = steps.map(
-    (step) =>
-      Math.max(
-        search.dueAtMs(step.do === "call" ? step.purpose : step.address),
-        search.lastDialAtMs + dialPauseMs,
-      ) - now,
-  );
+  if (!needsRoom(roster.need) || peering.others.length === 0) return { sought: [], dueIn: Infinity };
+  if (use.outbound >= use.slots || hasAllMembers(core)) return { sought: [], dueIn: watchInMs(use, input) };
+
+  const sought = isHindered(use, input) ? findCandidates(input) : [];
+  const steps = [...listDials(sought, input), ...listCalls(use, hasNoRoom, sought, input)];
+  const pausedUntilMs = search.lastDialAtMs + dialPauseMs;
+  const waitsMs = steps.map((step) => Math.max(search.dueAtMs(step), pausedUntilMs) - now);
   const step = steps[waitsMs.findIndex((waitMs) => waitMs <= 0)];
-  return { ...(step && { step }), dueIn: Math.min(watchInMs(use, input), ...waitsMs) };
+  return { ...(step && { step }), sought, dueIn: Math.min(watchInMs(use, input), ...waitsMs) };
 }

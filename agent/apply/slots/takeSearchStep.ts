@@ -4,7 +4,7 @@ import type { ActOptions } from "../act/ActOptions.ts";
 import { dialPeer } from "../act/dialPeer.ts";
 import type { CoreHistory } from "../history/CoreHistory.ts";
 import { dialAddressOf } from "../plan/nextDialAddress.ts";
-import type { Call, SearchStep } from "./SlotsInput.ts";
+import type { Call, SearchStep } from "./SearchStep.ts";
 
 /** Core's own limit for a handshake (PEER_AUTHENTICATION_TIMEOUT). */
 const deadlineMs = 2_000;
@@ -51,8 +51,8 @@ export async function takeSearchStep(
   const { clock, log } = options;
   const { search } = history.slots;
   if (step.do === "call") {
-    const told = await call(step, history.passphrase ?? "", options, signal);
-    return search.called(step.purpose, told, clock.monotonic());
+    search.learn(await call(step, history.passphrase ?? "", options, signal));
+    return search.tried(step, clock.monotonic());
   }
   const { address } = step;
   log.info(
@@ -60,5 +60,5 @@ export async function takeSearchStep(
     `Core needs an outside peer: asking it to connect to ${address}, which it knows`,
   );
   await dialPeer(dialAddressOf(address, { tenants: [] }), options, history, signal);
-  return search.dialed(address, clock.monotonic());
+  return search.tried(step, clock.monotonic());
 }

@@ -114,26 +114,43 @@ describe("an agent whose Core remembers validators beside its outside quorum", (
       }
     });
 
-  it("goes on past outside peers that are down or of no use", async () => {
-    const relayed = besideNeighbors({
-      neighbors: 30,
-      address: "198.18.0.9:11625",
-      core: { knownPeers: [], passive: true },
-    });
+  /** Core knows these addresses only from its table, and never dials by itself. */
+  async function startKnowing(...addresses: string[]): Promise<void> {
     scene.core.database.peers.clear();
-    remember("198.18.0.2:11625", startOutside("idle", "198.18.0.3:11625", "nobody").address, relayed.address);
+    remember(...addresses);
     scene.core.start();
     await scene.run().clock.advance(25_000);
-    assert.deepEqual([has("idle"), has("top")], [true, true]);
+  }
+
+  it("goes on past outside peers that are down or of no use, to the relay of its quorum", async () => {
+    const top = besideNeighbors({ neighbors: 3, core: { passive: true } });
+    const relay = startOutside("relay", "198.18.0.4:11625", "top");
+    scene.network.connect(relay, top.address);
+    await startKnowing(
+      "198.18.0.2:11625",
+      startOutside("idle", "198.18.0.3:11625", "nobody").address,
+      relay.address,
+    );
+    assert.deepEqual([has("idle"), has("relay"), dialsTo("198.18.0.2:11625")], [true, true, 0]);
   });
 
-  it("dials no loopback, link-local or own address that Core has heard of", async () => {
+  it("prefers a member of its quorum set, and stops there", async () => {
+    besideNeighbors({ neighbors: 3, core: { passive: true } });
+    await startKnowing(startOutside("idle", "198.18.0.3:11625", "nobody").address, publicAddress);
+    assert.deepEqual([has("idle"), has("top")], [false, true]);
+  });
+
+  it("contacts no loopback or link-local address that Core has heard of", async () => {
     besideNeighbors({ neighbors: 3 }).stop();
     const special = ["127.0.0.1:1", "169.254.169.254:80", "0.0.0.0:11626"];
     remember(...special);
     scene.core.start();
     await scene.run().clock.advance(minute);
-    assert.deepEqual([dialsTo(publicAddress) > 0, ...special.map(dialsTo)], [true, 0, 0, 0]);
+    const contacted = [...scene.probe.asked, ...scene.dialed()];
+    assert.deepEqual(
+      [publicAddress, ...special].filter((address) => contacted.includes(address)),
+      [publicAddress],
+    );
   });
 
   it("does not take a validator that has left the list for an outside peer", async () => {
@@ -148,10 +165,21 @@ describe("an agent whose Core remembers validators beside its outside quorum", (
     assert.deepEqual([...new Set(scene.log.about("core.search").map(({ peer }) => peer))], [publicAddress]);
   });
 
-  it("gives up after six tries of each kind, and reports that Core has no room", async () => {
-    besideNeighbors({ neighbors: 3, core: { passive: true } }).stop();
+  it("adds nothing to Core's backoff for an outside peer that is down, and dials it once it is back", async () => {
+    const top = besideNeighbors({ neighbors: 3, core: { passive: true } });
+    top.stop();
     startWithNeighbors(3);
-    await scene.run().clock.advance(3 * 60 * minute);
+    await scene.run().clock.advance(20 * minute);
+    assert.equal(scene.core.database.peers.get(publicAddress)?.failures, 0);
+    top.start();
+    await scene.clock.advance(11 * minute);
+    assert.ok(has("top"));
+  });
+
+  it("gives up after six tries of each kind, and reports that Core has no room", async () => {
+    besideNeighbors({ neighbors: 3, core: { passive: true } }).database.bans.add("v1");
+    startWithNeighbors(3);
+    await scene.run().clock.advance(60 * minute);
     assert.deepEqual([dialsTo(publicAddress), calls("ask"), calls("hold")], [6, 6, 6]);
     assert.equal(scene.status().noRoom?.noDrop, "disabled");
   });

@@ -1,14 +1,12 @@
 import type { CorePeer } from "../../../core/CoreApi.ts";
-
-/** An address to dial, or one of the two kinds of call. */
-type Means = string;
+import type { SearchStep } from "../SearchStep.ts";
 
 interface Tries {
   readonly count: number;
   readonly lastAtMs: number;
 }
 
-/** Each failed dial doubles Core's own backoff for the address, so the agent is no faster (computeBackoff, v27.1.0). */
+/** It doubles with each try, like Core's own backoff (computeBackoff in src/overlay/PeerManager.cpp, v27.1.0). */
 const firstRetryMs = 10_000;
 
 /** They span five minutes. After that, Core's backoff is far longer than the delay that validators cause it. */
@@ -20,12 +18,16 @@ const maxAddresses = 50;
 /** A connection of this age has ended a search. A peer that keeps leaving sooner is no reason to start over. */
 const settledSeconds = 60;
 
+function keyOf(step: SearchStep): string {
+  return step.do === "call" ? step.purpose : step.address;
+}
+
 /** The outside peers that Core knows, and what the agent has tried in order to get it one. */
 export class Search {
   #addresses: readonly string[] = [];
   /** The addresses of the outbound connections that are or were with validators. */
   #validators: ReadonlySet<string> = new Set();
-  readonly #tries = new Map<Means, Tries>();
+  readonly #tries = new Map<string, Tries>();
   #lastDialAtMs = -Infinity;
 
   /** Those that Core was last connected to come first. */
@@ -37,9 +39,9 @@ export class Search {
     return this.#lastDialAtMs;
   }
 
-  /** When it may be tried again; Infinity once the agent has given up on it. */
-  dueAtMs(means: Means): number {
-    const { count = 0, lastAtMs = -Infinity } = this.#tries.get(means) ?? {};
+  /** When the step may be tried again; Infinity once the agent has given up on it. */
+  dueAtMs(step: SearchStep): number {
+    const { count = 0, lastAtMs = -Infinity } = this.#tries.get(keyOf(step)) ?? {};
     return count >= maxTries ? Infinity : lastAtMs + firstRetryMs * 2 ** (count - 1);
   }
 
@@ -54,18 +56,15 @@ export class Search {
     if (hasQuorum && outside.some(({ ageSeconds = 0 }) => ageSeconds >= settledSeconds)) this.#tries.clear();
   }
 
-  called(purpose: "ask" | "hold", told: readonly string[], nowMs: number): void {
-    this.#tried(purpose, nowMs);
+  /** Adds the addresses that Core has told. */
+  learn(told: readonly string[]): void {
     this.#keep([...this.#addresses, ...told]);
   }
 
-  dialed(address: string, nowMs: number): void {
-    this.#tried(address, nowMs);
-    this.#lastDialAtMs = nowMs;
-  }
-
-  #tried(means: Means, nowMs: number): void {
-    this.#tries.set(means, { count: (this.#tries.get(means)?.count ?? 0) + 1, lastAtMs: nowMs });
+  tried(step: SearchStep, nowMs: number): void {
+    const { count = 0 } = this.#tries.get(keyOf(step)) ?? {};
+    this.#tries.set(keyOf(step), { count: count + 1, lastAtMs: nowMs });
+    if (step.do === "search") this.#lastDialAtMs = nowMs;
   }
 
   #keep(addresses: readonly string[]): void {
