@@ -50,7 +50,7 @@ export const folders: readonly Folder[] = [
   },
   {
     path: "agent/core",
-    holds: "Core's admin HTTP, and questions to other Cores",
+    holds: "Core's admin HTTP, and the handshake at its peer port",
     mayImport: ["lib/contract", "lib/runtime"],
   },
   {

@@ -146,9 +146,9 @@ describe("an agent whose Core remembers validators beside its outside quorum", (
     remember(...special);
     scene.core.start();
     await scene.run().clock.advance(minute);
-    const contacted = [...scene.probe.asked, ...scene.dialed()];
+    const contacted = new Set([...scene.probe.asked, ...scene.dialed()]);
     assert.deepEqual(
-      [publicAddress, ...special].filter((address) => contacted.includes(address)),
+      [publicAddress, ...special].filter((address) => contacted.has(address)),
       [publicAddress],
     );
   });

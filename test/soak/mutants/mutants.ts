@@ -333,6 +333,24 @@ export const mutants: readonly Mutant[] = [
     replace: "undefined",
   },
   {
+    name: "Core gets no help with its search",
+    file: "agent/apply/slots/decideSlots.ts",
+    find: " ?? search.step",
+    replace: "",
+  },
+  {
+    name: "Core's limit is never lifted",
+    file: "agent/apply/slots/helpSearch.ts",
+    find: "return hasNoRoom || isCutOff ?",
+    replace: "return hasNoRoom && !hasNoRoom ?",
+  },
+  {
+    name: "outside peers are dialed while Core has its quorum",
+    file: "agent/apply/slots/helpSearch.ts",
+    find: " && hasHadItsChance(input) && surelyLacksQuorum(input);",
+    replace: ";",
+  },
+  {
     name: "a slot is given back while ledgers close",
     seed: 6,
     file: "agent/apply/slots/giveBack.ts",

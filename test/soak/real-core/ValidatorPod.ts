@@ -135,6 +135,11 @@ export class ValidatorPod {
     return host;
   }
 
+  /** False for Core alone. */
+  get hasAgent(): boolean {
+    return this.#options.agents !== undefined;
+  }
+
   /** The pod's IP, if there is a pod. */
   get ip(): string | undefined {
     return this.#pod?.host.ip;

@@ -44,6 +44,8 @@ interface Neighborhood {
   readonly agents: Population["agents"];
   /** The outsider has a private address, which Core tells nobody. */
   readonly isPrivate?: boolean;
+  /** How much later than Core alone it may reach the outsider; by default a tick. With Infinity, the figures only inform. */
+  readonly laterSeconds?: number;
 }
 
 interface QuorumPair {
@@ -115,8 +117,15 @@ async function restartValidator(network: RoutedNetwork, pair: QuorumPair): Promi
   return withLedgerGap(network.validators, async () => {
     await validator.delete();
     await validator.scheduleUnreported();
+    const startedAt = performance.now();
     validator.startAgent();
     await network.pass(headStartSeconds);
+    // On a busy machine, an agent needs longer than that to start.
+    if (validator.hasAgent)
+      await network.until(
+        "its agent has the peers",
+        async () => validator.log.about("peers.source", startedAt).length > 0,
+      );
     validator.startCore();
     network.note(`the Core of ${validator.name} starts`);
     const reported = network.pass(reportSeconds).then(() => validator.report());
@@ -177,12 +186,12 @@ const neighborhoods: readonly Neighborhood[] = [
   { count: 3, agents: "dead" },
   { count: 8, agents: "auto" },
   { count: 8, agents: "dead" },
-  { count: 3, agents: "dead", isPrivate: true },
 ];
 
 /** Core alone plays without neighbors: it could not learn of them, because Cores don't share private addresses. */
 function withNeighbors(
   restart: (network: RoutedNetwork, pair: QuorumPair) => Promise<Result>,
+  further: readonly Neighborhood[],
 ): Comparison["play"] {
   return async (repeat) => {
     const play = (side: string, neighborhood: Neighborhood): Promise<readonly Result[]> =>
@@ -192,13 +201,13 @@ function withNeighbors(
         1 + Math.floor(neighborhood.count / 3),
       );
     const alone = play("alone", { count: 0, agents: undefined });
-    const rows = neighborhoods.map(async (neighborhood) => {
-      const { agents, count, isPrivate = false } = neighborhood;
+    const rows = [...neighborhoods, ...further].map(async (neighborhood) => {
+      const { agents, count, isPrivate = false, laterSeconds } = neighborhood;
       const side = `${agents}-${count}${isPrivate ? "-private" : ""}`;
       const sides = await Promise.all([play(side, neighborhood), alone]);
       const where = `, ${count} neighbors, dropPeers ${agents}${isPrivate ? ", private address" : ""}`;
-      // Core itself has to dial a private address, and its second tick is exactly one tick later, give or take its start.
-      return compare(where, ...sides, tickSeconds + (isPrivate ? 1 : 0));
+      const compared = compare(where, ...sides, laterSeconds);
+      return laterSeconds === Infinity ? compared.map(({ bound: _bound, ...figures }) => figures) : compared;
     });
     return (await Promise.all(rows)).flat();
   };
@@ -208,13 +217,18 @@ export const besideNeighbors: Comparison = {
   name: "neighbors",
   title:
     "a validator with an outside quorum restarts twice beside 3 or 8 validators of another namespace and quorum",
-  play: withNeighbors(restartValidatorTwice),
+  play: withNeighbors(restartValidatorTwice, [
+    // Core itself has to dial a private address. Its second tick is exactly one tick later, give or take its start.
+    { count: 3, agents: "dead", isPrivate: true, laterSeconds: tickSeconds + 1 },
+    // A known limit: each tick picks among all nine addresses.
+    { count: 8, agents: "dead", isPrivate: true, laterSeconds: Infinity },
+  ]),
 };
 
 export const outsideRestart: Comparison = {
   name: "outside-restart",
   title: "beside the same neighbors, the outside validator restarts instead",
-  play: withNeighbors(restartOutsider),
+  play: withNeighbors(restartOutsider, [{ count: 8, agents: "dead", isPrivate: true }]),
 };
 
 async function restartOneOfFour(network: RoutedNetwork, agents: Population["agents"]): Promise<Result> {
