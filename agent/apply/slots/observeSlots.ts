@@ -9,6 +9,7 @@ import { evidenceLifetimeMs } from "./decideDrop.ts";
 import type { Trial, TrialEvidence } from "./history/judgeTrial.ts";
 import type { SlotSample } from "./history/Refusals.ts";
 import type { SlotHistory } from "./history/SlotHistory.ts";
+import { lacksQuorum } from "./lacksQuorum.ts";
 import { dropSettingOf } from "./SlotsInput.ts";
 import { slotUseOf } from "./slotUse.ts";
 
@@ -53,14 +54,14 @@ async function sampleMessages(
   slots.messages = { first: last.at - first.at < sampleLifetimeMs ? first : last, last };
 }
 
-function observeSearch(snapshot: Snapshot, { settings }: ObserveOptions, history: CoreHistory): void {
-  const { core, peering, roster } = snapshot;
+function observeSearch(snapshot: Snapshot, { clock, settings }: ObserveOptions, history: CoreHistory): void {
+  const { core, roster } = snapshot;
   const { ours } = slotUseOf({ history, settings, snapshot });
   const ids = new Set(roster.nodeIds.values());
   history.slots.search.observe(
     core.connections.filter(isOutbound),
     (peer) => ours.includes(peer) || ids.has(peer.id),
-    peering.health.verdict === "healthy",
+    !lacksQuorum({ history, snapshot, wallTime: clock.now() }),
   );
 }
 

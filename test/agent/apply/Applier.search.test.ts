@@ -184,6 +184,19 @@ describe("an agent whose Core remembers validators beside its outside quorum", (
     assert.equal(scene.status().noRoom?.noDrop, "disabled");
   });
 
+  it("keeps its pauses when ledgers stop beside an old outside peer", async () => {
+    const top = besideNeighbors({ neighbors: 3, core: { passive: true } });
+    scene.core.start();
+    for (const { address } of [top, startOutside("idle", "198.18.0.3:11625", "nobody")])
+      scene.network.connect(scene.core, address);
+    await scene.clock.advance(1_000);
+    await scene.run().clock.advance(5 * minute);
+    top.stop();
+    await scene.clock.advance(minute);
+    const pauses = scene.probe.calls.slice(1).map((at, index) => at - (scene.probe.calls[index] ?? 0));
+    assert.ok(pauses.length > 0 && pauses.every((pause) => pause >= 10_000), pauses.join());
+  });
+
   it("says so if the call fails, and goes on", async () => {
     besideNeighbors({ neighbors: 3, core: { passive: true } });
     scene.probe.call = () => new Promise(() => undefined);

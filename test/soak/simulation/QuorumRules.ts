@@ -1,5 +1,6 @@
 import type { CoreModel } from "../../../testkit/core/fake/CoreModel.ts";
 import { effectiveLimit, outboundOf } from "./CoreLook.ts";
+import { privateRange } from "./OutsideQuorum.ts";
 import type { SimulatedAgent } from "./SimulatedAgent.ts";
 import type { ValidatorPod } from "./Validator.ts";
 import type { RuleContext } from "./RuleContext.ts";
@@ -12,9 +13,18 @@ export class QuorumRules {
   readonly #world: RuleContext;
   /** Since when a Core has lacked the quorum that its twin has. */
   readonly #behindSince = new WeakMap<SimulatedAgent, number>();
+  /** The run of Core in which an agent has seen it connected to the path to its quorum. */
+  readonly #sawPath = new WeakMap<SimulatedAgent, CoreModel["tracking"]>();
 
   constructor(world: RuleContext) {
     this.#world = world;
+  }
+
+  /** Called when an agent has read its Core's peers. */
+  looked(agent: SimulatedAgent, { core }: ValidatorPod): void {
+    const path = this.#world.peering.outside?.path;
+    if (outboundOf(agent.look?.connections ?? []).some(({ other }) => other === path))
+      this.#sawPath.set(agent, core.tracking);
   }
 
   check(agent: SimulatedAgent, pod: ValidatorPod): void {
@@ -23,7 +33,8 @@ export class QuorumRules {
       !this.#isBehind(pod.core) ||
       !agent.isUndisturbed(1_000) ||
       isReported(agent, pod) ||
-      isFullUnseen(pod)
+      isFullUnseen(pod) ||
+      this.#picksByChance(agent, pod.core)
     ) {
       this.#behindSince.delete(agent);
       return;
@@ -52,6 +63,19 @@ export class QuorumRules {
     return (
       nextAttempt <= time.monotonic() ||
       outboundOf(connections).length >= effectiveLimit(core.outboundSlots, connections)
+    );
+  }
+
+  /**
+   * A known limit: Core tells no private address. Until its agent has seen it, Core has to pick it among the validators
+   * that it remembers. It must still have room for that.
+   */
+  #picksByChance(agent: SimulatedAgent, core: CoreModel): boolean {
+    const connections = core.options.network.connectionsOf(core);
+    return (
+      this.#world.peering.outside?.path.address.startsWith(privateRange) === true &&
+      this.#sawPath.get(agent) !== core.tracking &&
+      outboundOf(connections).length < effectiveLimit(core.outboundSlots, connections)
     );
   }
 

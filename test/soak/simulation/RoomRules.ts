@@ -17,8 +17,11 @@ export class RoomRules {
     this.#world = world;
   }
 
-  /** Called when an agent has read its Core's peers. */
-  looked({ look }: SimulatedAgent, { core }: ValidatorPod): void {
+  /** Called when an agent has read its Core's peers. `calls`: when it has called its Core, which it must not flood. */
+  looked({ look, process }: SimulatedAgent, { core }: ValidatorPod, calls: readonly number[]): void {
+    const since = Math.max(core.tracking?.startedAt ?? Infinity, this.#world.time.monotonic() - 5_000);
+    if ((calls.at(-4) ?? -Infinity) >= since)
+      this.#world.rules.violated(`${process.name} calls its Core four times in 5 s`);
     const known = this.#known.get(core) ?? new Set<string>();
     for (const address of core.database.peers.addresses) known.add(address);
     for (const { address } of look?.connections ?? []) known.add(address);

@@ -176,6 +176,7 @@ export class Simulation {
     const process = this.#process(validator.name, this.fenced ? identity : undefined, true, () => {
       this.time.after(this.random.integer(1_000, 10_000), () => this.startAgent(validator, pod));
     });
+    const probe = new ModelProbe(this.cluster.network, pod.core);
     const agent = new SimulatedAgent({
       process,
       random: this.random.fork(),
@@ -183,13 +184,14 @@ export class Simulation {
       pod,
       source: this.source,
       staticPeers: this.peering.staticPeers,
-      probe: new ModelProbe(this.cluster.network, pod.core),
+      probe,
       onConnect: (from, address) => this.#onConnect(from, validator, pod, address),
       time: () => this.time.monotonic(),
       hearsQuorum: () => this.cluster.network.hearsQuorum(pod.core),
       onLook: (looking) => {
         this.droppedPeerRules.looked(looking);
-        this.roomRules.looked(looking, pod);
+        this.roomRules.looked(looking, pod, probe.calls);
+        this.quorumRules.looked(looking, pod);
       },
       onReload: (reloading) => {
         this.#coreRules.reloading(reloading.process.name, pod.core);

@@ -48,14 +48,10 @@ function mustWait(
   );
 }
 
-/** True if Core may depend on the peer or prefers it, or if its address may be that of a validator's Service. */
-function mayBeSpared(core: CoreModel, { address, other }: FakeConnection): boolean {
+/** True if Core may depend on the peer, or prefers it. */
+function mayBeSpared(core: CoreModel, { other }: FakeConnection): boolean {
   const { network } = core.options;
-  return (
-    address.startsWith(privateRange) ||
-    core.prefers(other) ||
-    (network.floodOf(core).get(other)?.unique ?? 0) > 0
-  );
+  return core.prefers(other) || (network.floodOf(core).get(other)?.unique ?? 0) > 0;
 }
 
 /** True if the pod's agent may drop a public peer for `other`, and that would help. */
@@ -67,8 +63,12 @@ function mayMakeRoom(world: Simulation, pod: ValidatorPod, other: CoreModel): bo
   if (joinedLater(world, pod, other) || mustWait(world, pod, other)) return false;
   // A simulated quorum set may be empty. No real one is, so the agent takes that for a failure to read it.
   if (core.options.network.quorumSetOf(core).keys.length === 0) return false;
+  // A private address may be that of a validator's Service, so the agent may count it as listed.
   const others = taken(core, "outbound").filter(
-    (each) => !origins.isValidator(each.other) && !peering.isStatic(each.other),
+    (each) =>
+      !origins.isValidator(each.other) &&
+      !peering.isStatic(each.other) &&
+      !each.address.startsWith(privateRange),
   );
   const returned = agent ? world.droppedPeerRules.returned(agent, core) : [];
   const droppable = others.filter(
