@@ -193,8 +193,7 @@ describe("an agent whose Core remembers validators beside its outside quorum", (
     await scene.run().clock.advance(5 * minute);
     top.stop();
     await scene.clock.advance(minute);
-    const pauses = scene.probe.calls.slice(1).map((at, index) => at - (scene.probe.calls[index] ?? 0));
-    assert.ok(pauses.length > 0 && pauses.every((pause) => pause >= 10_000), pauses.join());
+    assert.equal(calls("ask"), 3, "at once, 10 s later, and 20 s after that");
   });
 
   it("says so if the call fails, and goes on", async () => {
