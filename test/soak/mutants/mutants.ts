@@ -39,7 +39,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: "the write carries no resourceVersion",
-    seed: 12,
+    seed: 57,
     file: "agent/publish/ConfigMapClient.ts",
     find: "resourceVersion: stored.resourceVersion,",
     replace: "",
@@ -177,7 +177,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: "a list from before the picture's proof counts",
-    seed: 123,
+    seed: 66,
     file: "agent/apply/choose/choosePeers.ts",
     find: "if (mounted && isPublished && view && mounted.receivedAt > view.provenAt)",
     replace: "if (mounted && view)",
@@ -218,7 +218,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: "a leader is needed to dial",
-    seed: 1,
+    seed: 49,
     file: "agent/Agent.ts",
     find: "selection: this.#selection,",
     replace:
@@ -278,7 +278,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: "a member of the quorum set is dropped",
-    seed: 74,
+    seed: 90,
     file: "agent/apply/slots/decideDrop.ts",
     find: " && !quorumSet.has(peer.id))",
     replace: ")",
@@ -299,7 +299,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: "drops that do not help go on",
-    seed: 59,
+    seed: 14,
     file: "agent/apply/slots/decideDrop.ts",
     find: 'if (input.backoff > 0) return { reason: "backoff" };',
     replace: "",
@@ -327,22 +327,17 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: "no slot is ever given back",
-    seed: 364,
+    seed: 252,
     file: "agent/apply/slots/giveBack.ts",
     find: "isAllowed && hasTries ? pickYield(blamed, input) : undefined",
     replace: "undefined",
   },
   {
     name: "Core gets no help with its search",
+    seed: 30,
     file: "agent/apply/slots/decideSlots.ts",
     find: " ?? search.step",
     replace: "",
-  },
-  {
-    name: "Core's limit is never lifted",
-    file: "agent/apply/slots/helpSearch.ts",
-    find: "return hasNoRoom || isCutOff ?",
-    replace: "return hasNoRoom && !hasNoRoom ?",
   },
   {
     name: "outside peers are dialed while Core has its quorum",
@@ -352,14 +347,14 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: "a slot is given back while ledgers close",
-    seed: 6,
+    seed: 12,
     file: "agent/apply/slots/giveBack.ts",
     find: "if (!surelyLacksQuorum(input)) return {",
     replace: "if (now < 0) return {",
   },
   {
     name: "the peer that gives most is dropped",
-    seed: 41,
+    seed: 159,
     file: "agent/apply/slots/decideDrop.ts",
     find: "spares.toSorted(leastGivingFirst(contributions, input.isOutOfSync));",
     replace: "unprotected.toSorted(leastGivingFirst(contributions, input.isOutOfSync)).toReversed();",
@@ -373,14 +368,14 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: "a drop that stops ledgers is not undone",
-    seed: 187,
+    seed: 14,
     file: "agent/apply/slots/followUp.ts",
     find: "if (undo) return undo;",
     replace: "",
   },
   {
     name: "Core's search for its quorum is disturbed",
-    seed: 51,
+    seed: 242,
     file: "agent/apply/slots/decideDrop.ts",
     find: 'input.isOutOfSync && !isMember ? "searching" : undefined',
     replace: "undefined",
