@@ -4,7 +4,7 @@ import type { Row } from "../Row.ts";
 type Answers = Readonly<Record<string, string>>;
 
 /** A Core without an archive or a quorum logs these in its first seconds, whether it is asked or not. */
-const ownWarnings = /stellar-history\.json|No quorums found/;
+const ownWarnings = /stellar-history\.json|Failed to obtain archive information|No quorums found/;
 
 /** Resolves with a function that finds the first warning or error that the Cores have logged since. */
 export async function watchComplaints(
