@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
 import * as fc from "fast-check";
-import type { CoreApi } from "../../../agent/core/CoreApi.ts";
+import { type CoreApi, isOutbound } from "../../../agent/core/CoreApi.ts";
 import type { Peer } from "../../../lib/contract/Peer.ts";
 import type { CoreFault, CoreScript } from "../../../testkit/core/fake/CoreModel.ts";
 import { ApplierAmongCores } from "../../../testkit/programs/ApplierAmongCores.ts";
@@ -72,6 +72,14 @@ const hurried: readonly [Event, number][] = [
   [{ do: "publish", count: 3 }, 0],
 ];
 
+/** Core loses v2, which it reached by itself and the agent never saw listed. */
+const searching: readonly [Event, number][] = [
+  [{ do: "publish", count: 0 }, 0],
+  [{ do: "cutOff" }, 0],
+  [{ do: "cut" }, 1],
+  [{ do: "edit" }, 70_099],
+];
+
 /** Clears all faults. */
 function calm(scene: ApplierAmongCores): void {
   scene.core.script = {};
@@ -115,11 +123,24 @@ function mayBeDialed({ clock, mounted, view }: ApplierAmongCores, address: strin
   );
 }
 
-/** Records forbidden dials in `wrong`. */
+/**
+ * Records forbidden dials in `wrong`. A dial that the agent logs as help with Core's search must go to a peer that Core
+ * has had before. Every other dial must go to a listed one.
+ */
 function watching(wrong: string[]): (core: CoreApi, scene: ApplierAmongCores) => Partial<CoreApi> {
+  const reached = new Set<string>();
   return (core, scene) => ({
+    peers: async (signal) => {
+      const answer = await core.peers(signal);
+      if (answer.ok)
+        for (const { address } of answer.value.connections.filter(isOutbound)) reached.add(address);
+      return answer;
+    },
     connect: (ip, port, signal) => {
-      if (!mayBeDialed(scene, `${ip}:${port}`)) wrong.push(`${ip}:${port} at ${scene.clock.monotonic()} ms`);
+      const address = `${ip}:${port}`;
+      const isSearch = scene.log.lines.at(-1)?.event === "core.search";
+      const isAllowed = isSearch ? reached.has(address) : mayBeDialed(scene, address);
+      if (!isAllowed) wrong.push(`${address} at ${scene.clock.monotonic()} ms`);
       return core.connect(ip, port, signal);
     },
   });
@@ -155,6 +176,12 @@ for (const reload of ["auto", "http", "connect"])
         assert.ok(scene.isConfirmed());
         await scene.end();
       }),
-      { numRuns: histories, examples: [[hurried, false]] },
+      {
+        numRuns: histories,
+        examples: [
+          [hurried, false],
+          [searching, false],
+        ],
+      },
     );
   });
