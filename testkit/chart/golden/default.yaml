@@ -10,8 +10,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: stellar-peer-discovery-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: stellar-peer-discovery-0.5.0
     app.kubernetes.io/component: webhook
 spec:
   podSelector:
@@ -43,8 +43,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: stellar-peer-discovery-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: stellar-peer-discovery-0.5.0
     app.kubernetes.io/component: webhook
 spec:
   maxUnavailable: 1
@@ -66,8 +66,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: stellar-peer-discovery-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: stellar-peer-discovery-0.5.0
 automountServiceAccountToken: false
 
 ---
@@ -82,8 +82,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: stellar-peer-discovery-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: stellar-peer-discovery-0.5.0
     app.kubernetes.io/component: static-peers
 data:
   staticPeers: ""
@@ -99,8 +99,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: stellar-peer-discovery-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: stellar-peer-discovery-0.5.0
     app.kubernetes.io/component: agent
 rules:
   # Find validators.
@@ -132,8 +132,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: stellar-peer-discovery-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: stellar-peer-discovery-0.5.0
     app.kubernetes.io/component: agent
 rules:
   # Record Events about the agent's own pod.
@@ -152,8 +152,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: stellar-peer-discovery-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: stellar-peer-discovery-0.5.0
     app.kubernetes.io/component: viewer
 rules:
   # Find releases.
@@ -209,8 +209,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: stellar-peer-discovery-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: stellar-peer-discovery-0.5.0
     app.kubernetes.io/component: webhook
 rules:
   # With webhook.tls.source own: set the webhook's caBundle.
@@ -285,8 +285,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: stellar-peer-discovery-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: stellar-peer-discovery-0.5.0
     app.kubernetes.io/component: webhook
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -308,8 +308,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: stellar-peer-discovery-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: stellar-peer-discovery-0.5.0
     app.kubernetes.io/component: agent
 rules:
   # Publish the list as leader.
@@ -339,8 +339,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: stellar-peer-discovery-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: stellar-peer-discovery-0.5.0
     app.kubernetes.io/component: agent
 rules:
   # Publish the list as leader.
@@ -370,8 +370,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: stellar-peer-discovery-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: stellar-peer-discovery-0.5.0
     app.kubernetes.io/component: webhook
 rules:
   # With webhook.tls.source own: create the CA.
@@ -413,8 +413,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: stellar-peer-discovery-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: stellar-peer-discovery-0.5.0
     app.kubernetes.io/component: webhook
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -436,8 +436,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: stellar-peer-discovery-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: stellar-peer-discovery-0.5.0
     app.kubernetes.io/component: webhook
 spec:
   type: ClusterIP
@@ -466,8 +466,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: stellar-peer-discovery-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: stellar-peer-discovery-0.5.0
     app.kubernetes.io/component: webhook
 spec:
   replicas: 2
@@ -508,7 +508,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: webhook
-          image: registry.example/stellar-peer-discovery/webhook:0.4.0
+          image: registry.example/stellar-peer-discovery/webhook:0.5.0
           imagePullPolicy: IfNotPresent
           env:
             - name: POD_NAME
@@ -575,7 +575,7 @@ spec:
             - name: AGENT_EVENTS_ROLE
               value: "stellar-peer-discovery-agent-events"
             - name: AGENT_IMAGE
-              value: "registry.example/stellar-peer-discovery/agent:0.4.0"
+              value: "registry.example/stellar-peer-discovery/agent:0.5.0"
             - name: AGENT_IMAGE_PULL_POLICY
               value: "IfNotPresent"
             - name: AGENT_CPU_REQUEST
@@ -700,8 +700,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: stellar-peer-discovery-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: stellar-peer-discovery-0.5.0
     app.kubernetes.io/component: webhook
 webhooks:
   - name: inject.peer-discovery.stellar.org
@@ -771,8 +771,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: stellar-peer-discovery-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: stellar-peer-discovery-0.5.0
     app.kubernetes.io/component: fencing
 spec:
   failurePolicy: Fail
@@ -920,8 +920,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: stellar-peer-discovery-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: stellar-peer-discovery-0.5.0
     app.kubernetes.io/component: fencing
 spec:
   failurePolicy: Fail
@@ -1028,8 +1028,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: stellar-peer-discovery-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: stellar-peer-discovery-0.5.0
     app.kubernetes.io/component: fencing
 spec:
   failurePolicy: Ignore
@@ -1089,8 +1089,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: stellar-peer-discovery-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: stellar-peer-discovery-0.5.0
     app.kubernetes.io/component: fencing
   annotations:
     argocd.argoproj.io/compare-options: IgnoreExtraneous
@@ -1124,8 +1124,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: stellar-peer-discovery-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: stellar-peer-discovery-0.5.0
     app.kubernetes.io/component: fencing
 spec:
   failurePolicy: Fail
@@ -1176,8 +1176,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: stellar-peer-discovery-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: stellar-peer-discovery-0.5.0
     app.kubernetes.io/component: fencing
 spec:
   failurePolicy: Fail
@@ -1246,8 +1246,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: stellar-peer-discovery-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: stellar-peer-discovery-0.5.0
     app.kubernetes.io/component: fencing
 spec:
   failurePolicy: Fail
@@ -1311,8 +1311,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: stellar-peer-discovery-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: stellar-peer-discovery-0.5.0
     app.kubernetes.io/component: fencing
 spec:
   policyName: stellar-peer-discovery-peers
@@ -1336,8 +1336,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: stellar-peer-discovery-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: stellar-peer-discovery-0.5.0
     app.kubernetes.io/component: fencing
 spec:
   policyName: stellar-peer-discovery-lease
@@ -1357,8 +1357,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: stellar-peer-discovery-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: stellar-peer-discovery-0.5.0
     app.kubernetes.io/component: fencing
 spec:
   policyName: stellar-peer-discovery-events
@@ -1388,8 +1388,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: stellar-peer-discovery-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: stellar-peer-discovery-0.5.0
     app.kubernetes.io/component: fencing
   annotations:
     argocd.argoproj.io/compare-options: IgnoreExtraneous
@@ -1413,8 +1413,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: stellar-peer-discovery-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: stellar-peer-discovery-0.5.0
     app.kubernetes.io/component: fencing
 spec:
   policyName: stellar-peer-discovery-links
@@ -1434,8 +1434,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: stellar-peer-discovery-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: stellar-peer-discovery-0.5.0
     app.kubernetes.io/component: fencing
 spec:
   policyName: stellar-peer-discovery-creations
@@ -1451,8 +1451,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: stellar-peer-discovery-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: stellar-peer-discovery-0.5.0
     app.kubernetes.io/component: fencing
 spec:
   policyName: stellar-peer-discovery-bindings
@@ -1469,8 +1469,8 @@ metadata:
     app.kubernetes.io/instance: stellar-peer-discovery
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: stellar-peer-discovery
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: stellar-peer-discovery-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: stellar-peer-discovery-0.5.0
     app.kubernetes.io/component: test
   annotations:
     helm.sh/hook: test
@@ -1490,7 +1490,7 @@ spec:
       type: RuntimeDefault
   containers:
     - name: test
-      image: registry.example/stellar-peer-discovery/webhook:0.4.0
+      image: registry.example/stellar-peer-discovery/webhook:0.5.0
       imagePullPolicy: IfNotPresent
       command:
         - node
