@@ -1,12 +1,20 @@
 import { hasEnded } from "../../lib/inject/Pod.ts";
 import { describeEviction } from "../../webhook/provision/survey/Eviction.ts";
+import { isReady } from "../../webhook/provision/survey/podHealth.ts";
 import { CommandError } from "../command/CommandError.ts";
 import { portAdvice } from "./askCore.ts";
 import { checkNewPod, findReplacement, readObstacle, type Removal } from "./checkReturn.ts";
 import type { CoreSurvey, Survey, Validator } from "./CoreSurvey.ts";
-import { neighborsOf, stalledAfterSeconds } from "./decideRestart.ts";
+import { isUp, neighborsOf, stalledAfterSeconds } from "./decideRestart.ts";
 import { decideReturn } from "./decideReturn.ts";
-import { chooseTurn, decideTurn, type Target, type TurnDecision, withoutSkipped } from "./decideTurn.ts";
+import {
+  chooseTurn,
+  decideTurn,
+  isRepair,
+  type Target,
+  type TurnDecision,
+  withoutSkipped,
+} from "./decideTurn.ts";
 import type { RestartStep } from "./planRollout.ts";
 import { requestRemoval } from "./rehearseRestart.ts";
 import { graceMs, readAnswer, rehearseRemoval, type RestartOptions } from "./removePod.ts";
@@ -24,8 +32,6 @@ function askAdvice(advice = portAdvice): string {
   return `${advice}, or leave that pod out with --skip`;
 }
 
-const brokenAdvice = "correct that first, or leave that pod out with --skip if it has another cause";
-
 /** How to wait for a pod whose turn has not come. @throws CommandError if it never will */
 function objectTo(turn: Target & TurnDecision): Waiting {
   const { reason, step, verdict } = turn;
@@ -36,7 +42,9 @@ function objectTo(turn: Target & TurnDecision): Waiting {
   const waiting = { pod: step.name, waiting: reason };
   if (turn.verdict === "unknown")
     return { ...waiting, giveUp: { grace: graceMs, advice: askAdvice(turn.advice) } };
-  return verdict === "broken" ? { ...waiting, giveUp: { grace: graceMs, advice: brokenAdvice } } : waiting;
+  return turn.verdict === "blocked"
+    ? { ...waiting, giveUp: { grace: graceMs, advice: turn.advice } }
+    : waiting;
 }
 
 function describeRemoval(
@@ -46,7 +54,7 @@ function describeRemoval(
 ): Removal {
   const bare = validator ? validators.map(({ pod }) => pod) : [];
   const eviction = describeEviction(step.pod, { bare, injected: [], namespaces: new Map() });
-  return { step, eviction, core: validator?.core };
+  return { step, eviction, core: validator?.core, pod: (validator ?? step).pod, isRepair: false };
 }
 
 /** Restarts pods one at a time, each when its network can spare it. */
@@ -55,10 +63,11 @@ export class Restarter {
   readonly #pending: Set<RestartStep>;
   /** Removals whose pods are not back. A request that got no response may have taken effect. */
   readonly #open = new Map<RestartStep, Removal>();
+  readonly #backUnready = new Set<string>();
   #latest: Survey | undefined;
 
   constructor(steps: readonly RestartStep[], options: RestarterOptions) {
-    this.#options = options;
+    this.#options = { ...options, backUnready: this.#backUnready };
     this.#pending = new Set(steps);
   }
 
@@ -78,11 +87,10 @@ export class Restarter {
     const survey = this.#latest;
     if (!survey) return undefined;
     const removed = [...this.#open.values()].map((one) => (findReplacement(one, survey) ?? one.step).name);
+    const serves = (one: Validator): boolean =>
+      this.#backUnready.has(one.name) ? isUp(one) : !isDown(one, survey);
     return [
-      ...new Set([
-        ...removed,
-        ...survey.validators.filter((one) => isDown(one, survey)).map(({ name }) => name),
-      ]),
+      ...new Set([...removed, ...survey.validators.filter((one) => !serves(one)).map(({ name }) => name)]),
     ];
   }
 
@@ -111,7 +119,10 @@ export class Restarter {
     if (turn.verdict !== "go") return objectTo(turn);
     const objection = await rehearseRemoval(turn, survey, options, context);
     if (objection) return objection;
-    const removal = describeRemoval(turn.step, turn.validator, survey);
+    const removal = {
+      ...describeRemoval(turn.step, turn.validator, survey),
+      isRepair: isRepair(turn, withoutSkipped(survey, options), options),
+    };
     this.#open.set(turn.step, removal);
     const answer = await requestRemoval(turn.validator.pod, { ...options, dryRun: false }, context);
     if (!["admitted", "unavailable", "gone"].includes(answer.state)) this.#open.delete(turn.step);
@@ -144,9 +155,10 @@ export class Restarter {
       const found = await checkNewPod(removal, survey, context);
       if (!("done" in found)) return found;
       const validator = found.done;
-      const question = { force, before: removal.core };
+      const question = { force, before: removal.core, oldPod: removal.pod };
       const { isBack, reason } = decideReturn(validator, withoutSkipped(survey, this.#options), question);
       if (isBack) {
+        if (!isReady(validator.pod)) this.#backUnready.add(validator.name);
         this.#open.delete(step);
         onProgress(
           step,
@@ -155,6 +167,7 @@ export class Restarter {
         );
         return { done: true };
       }
+      if (removal.isRepair && this.#mayRepairNext(validator, survey)) return { done: false };
       stillSince = this.#needsOthers(validator, survey) ? (stillSince ?? clock.monotonic()) : undefined;
       if (clock.monotonic() - (stillSince ?? Infinity) >= stalledAfterSeconds * 1_000) return { done: false };
       const { core } = validator;
@@ -164,13 +177,23 @@ export class Restarter {
     return waitFor(step.name, check, context);
   }
 
-  /** True if the new pod's network is stalled, and another pod of it may be restarted. */
+  /** True if the new pod's Core has started, and the same fix may go to another pod of a stopped network. */
+  #mayRepairNext({ core }: Validator, survey: Survey): boolean {
+    const options = this.#options;
+    const mayGo = (target: Target): boolean =>
+      isRepair(target, withoutSkipped(survey, options), options) &&
+      decideTurn(target, survey, options).verdict === "go";
+    return core.state === "answers" && this.#targets(survey).some(mayGo);
+  }
+
+  /** True if the new pod's network is stalled, and another pod of it may be restarted, or needs the user's decision. */
   #needsOthers(validator: Validator, survey: Survey): boolean {
     if (!isStranded(validator, survey)) return false;
     const neighbors = neighborsOf(validator, survey);
     return this.#targets(survey).some(
       (target) =>
-        neighbors.includes(target.validator) && decideTurn(target, survey, this.#options).verdict === "go",
+        neighbors.includes(target.validator) &&
+        ["go", "blocked"].includes(decideTurn(target, survey, this.#options).verdict),
     );
   }
 }

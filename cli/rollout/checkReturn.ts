@@ -20,6 +20,10 @@ export interface Removal {
   readonly eviction: Eviction;
   /** Its Core just before; undefined if others removed the pod. */
   readonly core: CoreState | undefined;
+  /** The pod as it was last seen. */
+  readonly pod: ClusterPod;
+  /** Its network had stopped before, so the next pod does not wait for a ledger. */
+  readonly isRepair: boolean;
 }
 
 /** Why Kubernetes does not run a validator's containers. */

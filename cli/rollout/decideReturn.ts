@@ -1,9 +1,13 @@
+import { names } from "../../lib/contract/names.ts";
+import type { ClusterPod } from "../../lib/kube/KubeObject.ts";
 import { isReady } from "../../webhook/provision/survey/podHealth.ts";
+import { statusOf } from "../cluster/podContainers.ts";
 import { isClosing } from "./CoreReport.ts";
 import type { CoreState, Survey, Validator } from "./CoreSurvey.ts";
 import { answering, describeState, neighborsOf } from "./decideRestart.ts";
 import { keysOf } from "../../lib/contract/QuorumSet.ts";
 import { isStarting } from "./returning.ts";
+import { isMeantToVote } from "./validatorPods.ts";
 
 export interface ReturnDecision {
   readonly isBack: boolean;
@@ -13,19 +17,35 @@ export interface ReturnDecision {
 interface ReturnQuestion {
   /** The pod's Core before its restart, if it was seen. */
   readonly before: CoreState | undefined;
+  readonly oldPod: ClusterPod;
   /** A ready pod will do if its Core can't be asked, unless that Core may only be starting. */
   readonly force: boolean;
 }
 
 /**
- * Decides whether a new pod is back: its Core is `Synced!`, has closed a ledger since, every Core that counts on it has
- * heard it vote since, and the pod is ready.
+ * True if the new pod is unready only where the old one was, for a reason that a restart does not change. Beside a voting
+ * Core, that is anything but an agent that was down. Otherwise, it is a running container's probe other than the agent's.
  */
-export function decideReturn(
-  validator: Validator,
-  survey: Survey,
-  { before, force }: ReturnQuestion,
-): ReturnDecision {
+function staysUnready(pod: ClusterPod, { before, oldPod }: ReturnQuestion): boolean {
+  if (isReady(oldPod) || !isMeantToVote(pod)) return false;
+  const wasVoting = before?.state === "answers" && isClosing(before.report);
+  const statuses = [...(pod.status?.initContainerStatuses ?? []), ...(pod.status?.containerStatuses ?? [])];
+  return statuses
+    .filter(({ ready }) => !ready)
+    .every(({ name }) => {
+      const old = statusOf(oldPod, name);
+      if (old?.ready !== false) return false;
+      const wasRunning = old.state?.running !== undefined;
+      return name === names.container ? wasVoting && wasRunning : wasVoting || wasRunning;
+    });
+}
+
+/**
+ * Decides whether a new pod is back: its Core is `Synced!`, has closed a ledger since, every Core that counts on it has
+ * heard it vote since, and the pod is ready, unless it never was.
+ */
+export function decideReturn(validator: Validator, survey: Survey, question: ReturnQuestion): ReturnDecision {
+  const { before, force } = question;
   const { core, pod } = validator;
   const staysSilent = before?.state === "unknown" || !isStarting(pod, survey.now);
   if (core.state === "unknown" && force && staysSilent && isReady(pod))
@@ -46,8 +66,9 @@ export function decideReturn(
   );
   const deaf = listeners.find(({ report }) => (report.heard.get(key) ?? 0) < since);
   if (deaf) return { isBack: false, reason: `${deaf.name} must hear it vote on ledger ${since}` };
-  if (!isReady(pod))
+  if (!isReady(pod) && !staysUnready(pod, question))
     return { isBack: false, reason: `Core is Synced! at ledger ${ledger}, but the pod is not ready` };
   const heard = listeners.length > 0 ? `, heard by ${listeners.length} of ${listeners.length}` : "";
-  return { isBack: true, reason: `Synced! at ledger ${ledger}${heard}` };
+  const unready = isReady(pod) ? "" : "; not Ready, like the old pod";
+  return { isBack: true, reason: `Synced! at ledger ${ledger}${heard}${unready}` };
 }

@@ -10,14 +10,21 @@ import { decideRestart, isUp, neighborsOf, type RestartDecision } from "./decide
 import { ownContainers } from "./describeRestart.ts";
 import { membersOf, revisionLabel, type Workload } from "./observeOwner.ts";
 import type { RestartStep } from "./planRollout.ts";
-import { keysOf } from "../../lib/contract/QuorumSet.ts";
-import { findUnreadyPredecessor, inRestartOrder } from "./restartOrder.ts";
+import { findUnreadyPredecessor, findUpdateRace, inRestartOrder } from "./restartOrder.ts";
 import { describeAbsence, isCoreWell, isFailing, isOnItsWay, isStarting, isStranded } from "./returning.ts";
-import { hasValidatorLabels } from "./validatorPods.ts";
+import { findLastCopy, hasStopped, missesSomeone } from "./stoppedNetwork.ts";
+import { orderedAdvice } from "./stuckUpdate.ts";
+import { isMeantToVote } from "./validatorPods.ts";
 
 export interface TurnRules {
   /** Do not ask whether the network can spare a pod. */
   readonly force: boolean;
+  /** Restart a pod even if the last copy of its network's ledger goes with it. */
+  readonly deleteEmptyDirData: boolean;
+  /** The pods that the plan restarts, as `namespace/pod`. */
+  readonly planned: ReadonlySet<string>;
+  /** New pods that count as back although they are not Ready, as `namespace/pod`. */
+  readonly backUnready?: ReadonlySet<string>;
   /** Pods that are neither restarted nor waited for, as `namespace/pod`. */
   readonly skipped: ReadonlySet<string>;
   /** Pods from this time on were restarted by an earlier run, in milliseconds since 1970. */
@@ -30,10 +37,17 @@ export interface Target {
   readonly validator: Validator;
 }
 
-/** `broken`: a pod that already has what this one would get is down. */
-export type TurnDecision = RestartDecision | { readonly verdict: "broken"; readonly reason: string };
+/** `blocked`: waiting is unlikely to help, and `--force` does not. */
+export type TurnDecision =
+  | RestartDecision
+  | { readonly verdict: "blocked"; readonly reason: string; readonly advice: string };
 
-/** A skipped pod that closes ledgers keeps its say. Any other counts like a validator outside the cluster. */
+const brokenAdvice = "correct that first, or leave that pod out with --skip if it has another cause";
+
+const lastCopyAdvice =
+  "copy Core's data out of the pod if you need it; --delete-emptydir-data then restarts it, and the network may start over from its first ledger";
+
+/** A skipped pod that closes ledgers must still keep its quorum. Any other counts as outside the cluster. */
 export function withoutSkipped(survey: Survey, { skipped }: TurnRules): Survey {
   return { ...survey, validators: survey.validators.filter((one) => !skipped.has(one.name) || isUp(one)) };
 }
@@ -46,12 +60,6 @@ function imagesOf(pod: Pick<ClusterPod, "spec">): string {
   return ownContainers(pod)
     .map(({ image }) => image)
     .join();
-}
-
-function missesSomeone({ core }: Validator): boolean {
-  if (core.state !== "answers") return true;
-  const { heard, key, sets } = core.report;
-  return [...sets.values()].flatMap(keysOf).some((one) => one !== key && !heard.has(one));
 }
 
 /**
@@ -104,16 +112,22 @@ function findReturning(
   { force }: TurnRules,
 ) {
   const isSibling = (other: Validator): boolean => controllerOf(other.pod) === controllerOf(validator.pod);
-  const votes = ({ pod }: Validator): boolean => isValidator(pod) || !hasValidatorLabels(pod);
   const returning = others
     // Two pods that only lack their readiness must not wait for each other.
     .filter((other) => isOnItsWay(other, survey) && (!isCoreWell(other) || isReady(validator.pod)))
     .find(
       (other) =>
         isSibling(other) ||
-        (votes(other) && (force || isUp(other)) && neighborsOf(validator, survey).includes(other)),
+        (isMeantToVote(other.pod) &&
+          (force || isUp(other)) &&
+          neighborsOf(validator, survey).includes(other)),
     );
   return returning && `${returning.name} is not back yet: ${describeAbsence(returning)}`;
+}
+
+/** True if the restart brings a fix to a stopped network: a new template, or whatever the user forces it for. */
+export function isRepair({ step, validator }: Target, survey: Survey, { force }: TurnRules): boolean {
+  return (force || step.candidate.owner.isOutdated === true) && hasStopped(validator, survey);
 }
 
 /** What the pods of earlier restarts say against this one. `--force` overrules none of it. */
@@ -123,11 +137,16 @@ function findHold(target: Target, survey: Survey, rules: TurnRules): TurnDecisio
   const isBehind = state !== "unknown" && !isCoreWell(validator) && neighborsOf(validator, survey).some(isUp);
   // A restart costs nothing, and may be the repair.
   if (state === "down" || isBehind) return undefined;
+  const repairs = isRepair(target, survey, rules);
+  const isExcused = (other: Validator): boolean =>
+    isUp(other)
+      ? rules.backUnready?.has(other.name) === true
+      : (repairs && other.core.state === "answers") || isStranded(other, survey);
   const others = survey.validators.filter(
-    (other) => other !== validator && !rules.skipped.has(other.name) && !isStranded(other, survey),
+    (other) => other !== validator && !rules.skipped.has(other.name) && !isExcused(other),
   );
   const broken = findBrokenAgent(target, others, survey) ?? findBrokenTemplate(target, others, survey, rules);
-  if (broken !== undefined) return { verdict: "broken", reason: broken };
+  if (broken !== undefined) return { verdict: "blocked", reason: broken, advice: brokenAdvice };
   const returning = findReturning(target, others, survey, rules);
   return returning === undefined ? undefined : { verdict: "wait", reason: returning };
 }
@@ -142,24 +161,47 @@ function excuseStarting(decision: RestartDecision, validator: Validator, survey:
     : decision;
 }
 
+/** Whether the network can do without the pod now. */
+function askNetwork(target: Target, survey: Survey, rules: TurnRules): RestartDecision {
+  const { validator } = target;
+  if (rules.force) return { verdict: "go", reason: "--force" };
+  const decision = excuseStarting(decideRestart(validator, survey), validator, survey);
+  if (decision.verdict !== "wait" || validator.core.state !== "answers" || !hasStopped(validator, survey))
+    return decision;
+  return isRepair(target, survey, rules)
+    ? { verdict: "go", reason: "its network stands still, and the new template may start it again" }
+    : { ...decision, reason: `${decision.reason}; to apply a corrected configuration, add --force` };
+}
+
+/** What the pod's StatefulSet says against its restart. */
+function askController({ step, validator }: Target, survey: Survey): TurnDecision | undefined {
+  const { owner } = step.candidate;
+  const before = owner.isOrdered ? findUnreadyPredecessor(validator, survey) : undefined;
+  if (before) {
+    const reason = `its StatefulSet would not replace it while ${before.name} is not ready`;
+    return isStranded(before, survey)
+      ? { verdict: "blocked", reason, advice: orderedAdvice }
+      : { verdict: "wait", reason };
+  }
+  const race = findUpdateRace(validator, owner, survey);
+  return race === undefined ? undefined : { verdict: "wait", reason: race };
+}
+
 /** Decides whether it is this pod's turn. */
 export function decideTurn(target: Target, whole: Survey, rules: TurnRules): TurnDecision {
-  const { step, validator } = target;
+  const { validator } = target;
   const survey = withoutSkipped(whole, rules);
-  const spare: RestartDecision = rules.force
-    ? { verdict: "go", reason: "--force" }
-    : excuseStarting(decideRestart(validator, survey), validator, survey);
+  const spare = askNetwork(target, survey, rules);
   const hold = findHold(target, survey, rules);
-  if (hold?.verdict === "broken") return hold;
+  if (hold?.verdict === "blocked") return hold;
   if (spare.verdict === "unknown" && hold) return hold;
   if (spare.verdict !== "go") return spare;
-  const before = step.candidate.owner.isOrdered ? findUnreadyPredecessor(validator, whole) : undefined;
-  if (before)
-    return {
-      verdict: "wait",
-      reason: `its StatefulSet would not replace it while ${before.name} is not ready`,
-    };
-  return hold ?? spare;
+  // A Core that is down goes before those that answer, and may catch up from them.
+  const isOneOfAll = validator.core.state === "answers" && isRepair(target, survey, rules);
+  const loss = findLastCopy(validator, whole, isOneOfAll ? rules.planned : new Set());
+  if (loss !== undefined && !rules.deleteEmptyDirData)
+    return hold ?? { verdict: "blocked", reason: loss, advice: lastCopyAdvice };
+  return askController(target, whole) ?? hold ?? spare;
 }
 
 /** The first pod that may go, or else the one whose objection says the most. `targets` must not be empty. */
@@ -175,7 +217,7 @@ export function chooseTurn(
     if (turn.verdict === "go") return turn;
     objections.push(turn);
   }
-  const [first] = (["broken", "unknown", "wait", "never"] as const).flatMap((wanted) =>
+  const [first] = (["blocked", "unknown", "wait", "never"] as const).flatMap((wanted) =>
     objections.filter(({ verdict }) => verdict === wanted),
   );
   if (!first) throw new Error("no pod is left to restart");

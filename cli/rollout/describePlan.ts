@@ -14,7 +14,7 @@ import type { PodReport } from "./RolloutReport.ts";
 const outlooks = {
   go: "now",
   wait: "not now",
-  broken: "not now",
+  blocked: "not now",
   never: "never",
   unknown: "unknown",
 } as const;

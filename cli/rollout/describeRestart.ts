@@ -20,8 +20,13 @@ export function findRefusal({ owner, pod, replacement }: Candidate): string | un
     : undefined;
 }
 
-/** Core's configuration can't be read, so this goes by the paths. SDF's chart `core` mounts /var/lib/stellar. */
-function findEphemeralData(pod: ClusterPod): string | undefined {
+type DataVolume = { readonly lasts: true } | { readonly lasts: false; readonly description: string };
+
+/**
+ * Whether Core's data outlives the pod; undefined if it is on no volume. Core's configuration can't be read, so this
+ * goes by the paths. SDF's chart `core` mounts /var/lib/stellar.
+ */
+export function findDataVolume(pod: ClusterPod): DataVolume | undefined {
   const mounts = ownContainers(pod)
     .flatMap(({ volumeMounts = [] }) => volumeMounts)
     .filter(
@@ -29,14 +34,16 @@ function findEphemeralData(pod: ClusterPod): string | undefined {
         !readOnly && !/^\/(tmp|dev|(var\/)?(run|log))\b|conf|secret/.test(mountPath),
     )
     .map(({ mountPath, name }) => ({ mountPath, ...pod.spec?.volumes?.find((one) => one.name === name) }));
-  const hasDisk = mounts.some(({ hostPath, persistentVolumeClaim }) => hostPath ?? persistentVolumeClaim);
+  const hasDisk = mounts.some(
+    ({ hostPath, nfs, persistentVolumeClaim }) => hostPath ?? nfs ?? persistentVolumeClaim,
+  );
   const lost = mounts.find(
     ({ emptyDir, ephemeral, mountPath }) =>
       (emptyDir ?? ephemeral) && (!hasDisk || /stellar|data|bucket/.test(mountPath)),
   );
-  if (!lost) return undefined;
+  if (!lost) return hasDisk ? { lasts: true } : undefined;
   const volume = lost.emptyDir ? "an emptyDir" : "an ephemeral volume";
-  return `Core's data is on ${volume} (${lost.mountPath}): the new pod starts without it, and must catch up`;
+  return { lasts: false, description: `${volume} (${lost.mountPath})` };
 }
 
 function* changedImages({ pod, replacement }: Candidate): Generator<string> {
@@ -49,8 +56,9 @@ function* changedImages({ pod, replacement }: Candidate): Generator<string> {
 export function* restartNotes(candidate: Candidate): Generator<string> {
   const { owner, pod, replacement } = candidate;
   yield* changedImages(candidate);
-  const data = findEphemeralData(pod);
-  if (data !== undefined) yield data;
+  const data = findDataVolume(pod);
+  if (data?.lasts === false)
+    yield `Core's data is on ${data.description}: the new pod starts without it, and must catch up`;
   if (controllerReference(pod)?.kind === "ReplicaSet" && isValidator(pod) && owner.recreatedBy === undefined)
     yield "its ReplicaSet starts the new pod while the old one still stops, so two Cores may run under one key";
   if (replacement?.state === "untried" || replacement?.state === "unavailable")

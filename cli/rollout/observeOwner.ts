@@ -25,8 +25,10 @@ export interface Owner {
   readonly members?: readonly string[];
   /** The revision of a StatefulSet's template, if its controller has reported one. */
   readonly revision?: string;
-  /** The template has changed since the pod was created, and the controller leaves the restart to the user. */
+  /** The template has changed since the pod was created, and the controller leaves the restart to the user or waits. */
   readonly isOutdated?: boolean;
+  /** The controller replaces this pod by itself, once the pods that it waits for are Ready. */
+  readonly isRolling?: boolean;
   /** `isOutdated` can't be told yet, because the controller has not seen the last change. */
   readonly isUnobserved?: boolean;
   /** The Deployment that forbids two of its pods to overlap. */
@@ -67,7 +69,8 @@ function identityOf(name: string, ordinal: number, { spec, status }: Workload): 
   };
 }
 
-function readStatefulSet({ metadata: { name = "", labels } }: ClusterPod, set: Workload): Owner {
+/** What a StatefulSet would do about one of its pods. */
+export function readStatefulSet({ metadata: { name = "", labels } }: ClusterPod, set: Workload): Owner {
   const { metadata, spec, status } = set;
   const ordinal = Number(/\d+$/.exec(name));
   const index = ordinal - (spec?.ordinals?.start ?? 0);
@@ -78,13 +81,16 @@ function readStatefulSet({ metadata: { name = "", labels } }: ClusterPod, set: W
   const isOnDelete = spec?.updateStrategy?.type === "OnDelete";
   // A pod below the partition is made from the old revision again (Kubernetes 1.37, newVersionedStatefulSetPod).
   const isHeldBack = hasChanged && index < (spec?.updateStrategy?.rollingUpdate?.partition ?? 0);
+  const isRolling = hasChanged && !isOnDelete && !isHeldBack;
+  const isWaiting = (status?.readyReplicas ?? 0) < (spec?.replicas ?? 1);
   return {
     ...(spec && !isHeldBack && { template: spec.template, identity: identityOf(name, ordinal, set) }),
     ...(revision !== undefined && !isHeldBack && { revision }),
     members: membersOf(set),
     isOrdered: spec?.podManagementPolicy !== "Parallel",
-    isOutdated: isOnDelete && hasChanged,
-    isUnobserved: isOnDelete && (status?.observedGeneration ?? 0) < (metadata.generation ?? 0),
+    isRolling,
+    isOutdated: isOnDelete ? hasChanged : isRolling && isWaiting,
+    isUnobserved: (isOnDelete || isWaiting) && (status?.observedGeneration ?? 0) < (metadata.generation ?? 0),
   };
 }
 

@@ -125,7 +125,7 @@ function isForeign({ namespaceLabels, pod }: Candidate, options: PlanOptions): b
 }
 
 /** Why the user wants this pod restarted, whatever its agent. */
-function findWish(candidate: Candidate, options: PlanOptions): string | undefined {
+function findRequestedRestart(candidate: Candidate, options: PlanOptions): string | undefined {
   const { owner, pod } = candidate;
   if (isForeign(candidate, options)) return undefined;
   if (options.node !== undefined) return `it runs on node ${options.node}`;
@@ -133,7 +133,8 @@ function findWish(candidate: Candidate, options: PlanOptions): string | undefine
   if (options.restart === "all") return isNew ? undefined : "--restart=all";
   if (options.restart !== "outdated") return undefined;
   if (owner.missingRight !== undefined) return "its template can't be read";
-  return owner.isOutdated ? "its StatefulSet's template has changed" : undefined;
+  if (!owner.isOutdated) return undefined;
+  return `its StatefulSet's template has changed${owner.isRolling ? ", and the update waits for an unready pod" : ""}`;
 }
 
 /** Why a pod whose agent only needs another image can't get it in place. */
@@ -182,9 +183,13 @@ function planPod(candidate: Candidate, options: PlanOptions): Step | undefined {
   if (options.node !== undefined && isForeign(candidate, options))
     return skip(candidate, "its namespace is not enabled; name it with -n to move this pod");
   const noAgent = hasAgentInTemplate(candidate) ? undefined : findNoAgent(candidate);
-  const wish = findWish(candidate, options);
-  if (wish !== undefined)
-    return planRestart(candidate, noAgent ? `${wish}; it gets no agent: ${noAgent.detail}` : wish, options);
+  const requested = findRequestedRestart(candidate, options);
+  if (requested !== undefined)
+    return planRestart(
+      candidate,
+      noAgent ? `${requested}; it gets no agent: ${noAgent.detail}` : requested,
+      options,
+    );
   if (isInjected(candidate.pod)) return planInjected(candidate, options);
   if (!noAgent) return planRestart(candidate, "it has no agent", options);
   if (intended.has(noAgent.reason)) return undefined;

@@ -1,3 +1,4 @@
+import { isReady } from "../../webhook/provision/survey/podHealth.ts";
 import { observeInstallations } from "../cluster/observeInstallations.ts";
 import { isInjected } from "../cluster/podContainers.ts";
 import { CommandError } from "../command/CommandError.ts";
@@ -9,7 +10,7 @@ import { listValidatorSets } from "./observeFleet.ts";
 import { observeOwner } from "./observeOwner.ts";
 import type { RestartStep } from "./planRollout.ts";
 import { type RemovalAnswer, requestRemoval, tryReplacement } from "./rehearseRestart.ts";
-import { isOnItsWay } from "./returning.ts";
+import { isCoreWell, isOnItsWay } from "./returning.ts";
 import type { RolloutContext } from "./RolloutApi.ts";
 import type { Waiting } from "./waitFor.ts";
 
@@ -76,7 +77,11 @@ export function readAnswer(
   if (answer.state !== "budget") return { pod: name, waiting: answer.detail };
   const awaited = survey.validators.find(
     (one) =>
-      one !== validator && one.pod.metadata.namespace === pod.metadata.namespace && isOnItsWay(one, survey),
+      one !== validator &&
+      one.pod.metadata.namespace === pod.metadata.namespace &&
+      isOnItsWay(one, survey) &&
+      // A pod that runs and is as unready as this one may stay so.
+      (isReady(pod) || one.core.state !== "answers" || isCoreWell(one) !== isCoreWell(validator)),
   );
   return awaited
     ? { pod: name, waiting: `${answer.detail}; ${awaited.name} is not back yet` }

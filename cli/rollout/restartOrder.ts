@@ -1,6 +1,7 @@
 import { isReady } from "../../webhook/provision/survey/podHealth.ts";
 import type { Survey, Validator } from "./CoreSurvey.ts";
 import { isUp } from "./decideRestart.ts";
+import { type Owner, revisionLabel } from "./observeOwner.ts";
 
 /** Pods whose Core is down come first, then those that close no ledgers. Otherwise the order stays. */
 export function inRestartOrder(validators: readonly Validator[]): readonly Validator[] {
@@ -21,4 +22,22 @@ export function findUnreadyPredecessor(target: Validator, { validators }: Survey
   return validators.find(
     ({ name, pod }) => split(name)[0] === set && split(name)[1] < ordinal && !isReady(pod),
   );
+}
+
+/**
+ * Why a voting pod must be left to a rolling update, which may go on at any moment and would then take a second pod. The
+ * controller takes the highest outdated ordinal first; with OrderedReady, it takes none while any pod is unready
+ * (stateful_set_control.go, Kubernetes 1.37).
+ */
+export function findUpdateRace(
+  target: Validator,
+  { isOrdered, isRolling, members = [], revision }: Owner,
+  { validators }: Survey,
+): string | undefined {
+  if (!isRolling || !isUp(target)) return undefined;
+  const own = validators.filter(({ name }) => members.includes(name));
+  if (own.every(({ pod }) => isReady(pod))) return "its StatefulSet goes on with the update by itself";
+  if (isOrdered) return undefined;
+  const next = own.findLast(({ pod }) => pod.metadata.labels?.[revisionLabel] !== revision);
+  return next && next !== target ? `its StatefulSet's update takes ${next.name} first` : undefined;
 }

@@ -25,7 +25,7 @@ upgraded in place, while Core runs on. With --restart, other pods are restarted 
 Usage: kubectl stellar-peers rollout [--restart[=outdated|all]] [-n NAMESPACE] [-l SELECTOR] [OPTIONS]
 
       --restart               Also restart pods whose agent is missing, or differs in more than its image.
-      --restart=outdated      Also restart pods whose OnDelete StatefulSet has a new template, as for a new Core.
+      --restart=outdated      Also restart pods whose StatefulSet has a new template, and has OnDelete or is stuck.
       --restart=all           Restart every validator.
       --created-before TIME   With --restart=all, only pods created before TIME, such as 2026-01-31T12:00:00Z.
       --node NODE             With --restart, move all validators off this cordoned node, and change no other pod.
@@ -35,6 +35,7 @@ Usage: kubectl stellar-peers rollout [--restart[=outdated|all]] [-n NAMESPACE] [
       --timeout DURATION      The longest wait for one pod, such as 90s or 2h (default: 5m in place, else no limit).
       --disable-eviction      Delete pods instead of evicting them, which bypasses PodDisruptionBudgets.
       --force                 Restart without asking whether the network can spare a pod. This may stop it.
+      --delete-emptydir-data  Restart pods of a stopped network even if that erases the last copy of its ledger.
   -n, --namespace NAMESPACE   Only pods in this namespace (default: all).
   -A, --all-namespaces        All namespaces, which is the default.
   -l, --selector SELECTOR     Only pods with these labels.
@@ -51,6 +52,7 @@ const options = {
   ...clusterOptions,
   "all-namespaces": { type: "boolean", short: "A" },
   "created-before": { type: "string" },
+  "delete-emptydir-data": { type: "boolean" },
   "disable-eviction": { type: "boolean" },
   "dry-run": { type: "boolean" },
   force: { type: "boolean" },
@@ -114,7 +116,7 @@ function readOptions(args: readonly string[]) {
   if (values["all-namespaces"] && values.namespace !== undefined)
     throw new UsageError("give either -n or -A");
   const restart = readRestart(values.restart);
-  for (const name of ["force", "disable-eviction", "node"] as const)
+  for (const name of ["force", "delete-emptydir-data", "disable-eviction", "node"] as const)
     if (values[name] && restart === "none") throw new UsageError(`--${name} needs --restart`);
   if (values["created-before"] !== undefined && restart !== "all")
     throw new UsageError("--created-before needs --restart=all");
@@ -128,6 +130,7 @@ function readOptions(args: readonly string[]) {
     timeout: readTimeout(values.timeout),
     format: readOutputFormat(values.output),
     force: values.force ?? false,
+    deleteEmptyDirData: values["delete-emptydir-data"] ?? false,
     disableEviction: values["disable-eviction"] ?? false,
     dryRun: values["dry-run"] ?? false,
   };

@@ -22,7 +22,10 @@ import { listValidators, type PodScope } from "./validatorPods.ts";
 import { withRolloutLease } from "./withRolloutLease.ts";
 
 export interface RolloutOptions
-  extends Omit<PlanOptions, "skipped">, PodScope, Pick<RestartOptions, "disableEviction" | "force"> {
+  extends
+    Omit<PlanOptions, "skipped">,
+    PodScope,
+    Pick<RestartOptions, "deleteEmptyDirData" | "disableEviction" | "force"> {
   readonly dryRun: boolean;
   /** The values of `--skip`: `pod` or `namespace/pod`. */
   readonly skip: readonly string[];
@@ -80,10 +83,11 @@ async function makePlan(options: RolloutOptions, fleet: FleetScope, context: Rol
     ...new Set(candidates.flatMap(({ owner }) => owner.members ?? [])),
   ];
   const skipped = resolveSkipped(options.skip, pods, expected);
-  const rules = { ...options, skipped, visibleNamespace: fleet.namespace };
-  const steps = await rehearsePlan(candidates, rules, context);
+  const steps = await rehearsePlan(candidates, { ...options, skipped }, context);
   const upgrades = steps.filter((step) => step.action === "upgrade");
   const restarts = steps.filter((step) => step.action === "restart");
+  const planned = new Set(restarts.map(({ name }) => name));
+  const rules = { ...options, planned, skipped, visibleNamespace: fleet.namespace };
   const survey = openSurvey(restarts, candidates, fleet);
   const first = restarts.length > 0 ? await survey.take(context) : undefined;
   if (first && fleet.namespace !== undefined)

@@ -56,6 +56,11 @@ export function hasValidatorLabels(pod: Pick<Pod, "metadata">): boolean {
   return isValidator(pod) || own[labels.injected] === "true" || own[labels.injection] === "enabled";
 }
 
+/** False for a pod that only asks for an agent, such as a Horizon's. One without our labels has them in its template. */
+export function isMeantToVote(pod: ClusterPod): boolean {
+  return isValidator(pod) || !hasValidatorLabels(pod);
+}
+
 /** Leaves out the pods of Jobs, which end by themselves. */
 function mayRunCore(pod: ClusterPod): boolean {
   const isOver = hasCompleted(pod) && pod.metadata.deletionTimestamp === undefined;

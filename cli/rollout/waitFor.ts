@@ -23,7 +23,7 @@ function pauseAfter(waited: number): number {
 
 /**
  * Repeats a check until it is done, and reports why it waits. Outlasts failures of the API server.
- * @throws CommandError after the timeout, or when a doubt has lasted
+ * @throws CommandError after the timeout, or when a result with `giveUp` outlasts its grace period
  */
 export async function waitFor<T>(
   subject: string,

@@ -30,6 +30,8 @@ interface WorkloadOptions {
   /** Its containers were started already. */
   readonly isRunning?: boolean;
   readonly replicas?: number;
+  /** The source of a volume for Core's data, such as `{ emptyDir: {} }`. */
+  readonly data?: object;
   /** In place of the label of a validator. */
   readonly labels?: Readonly<Record<string, string>>;
 }
@@ -85,6 +87,7 @@ export class RolloutCluster extends MemoryApi implements RolloutApi {
   readonly blocked = new Set<"proxy" | "port-forward">();
   /** Pods whose readiness probe does not pass yet. */
   readonly #unready = new Set<string>();
+  readonly #neverReady = new Set<string>();
   readonly #clock: Clock;
   readonly #containers: Containers;
   #release = installation();
@@ -127,12 +130,18 @@ export class RolloutCluster extends MemoryApi implements RolloutApi {
   async addValidator(name: string, options: WorkloadOptions = {}): Promise<void> {
     const {
       annotations = {},
+      data,
       isRunning = false,
       labels: own = { [labels.nodeType]: "Validator" },
       replicas = 1,
     } = options;
     const metadata = { labels: { app: name, ...own }, annotations };
-    const template = { metadata, spec: { containers: [{ name: "core", image: "stellar-core:27" }] } };
+    const mounts = data && { volumeMounts: [{ name: "data", mountPath: "/data" }] };
+    const containers = [{ name: "core", image: "stellar-core:27", ...mounts }];
+    const template = {
+      metadata,
+      spec: { containers, ...(data && { volumes: [{ name: "data", ...data }] }) },
+    };
     const strategy = { podManagementPolicy: "Parallel", updateStrategy: { type: "OnDelete" } };
     const spec = { replicas, selector: { matchLabels: { app: name } }, template, ...strategy };
     await this.add({ apiVersion: "apps/v1", kind: "StatefulSet", metadata: { namespace, name }, spec });
@@ -172,6 +181,12 @@ export class RolloutCluster extends MemoryApi implements RolloutApi {
 
   pod(name: string): ClusterPod {
     return this.find(podReference(name)) as ClusterPod;
+  }
+
+  /** From now on, a readiness probe fails in this pod and in its replacements. */
+  async failProbe(name: string): Promise<void> {
+    this.#neverReady.add(name);
+    await this.#report(name, "core", {});
   }
 
   /** Core exits, and the kubelet reports that. */
@@ -405,8 +420,11 @@ export class RolloutCluster extends MemoryApi implements RolloutApi {
   async #report(name: string, container: string, change: Partial<ContainerStatus>): Promise<void> {
     const pod = this.pod(name);
     const others = (pod.status?.containerStatuses ?? []).filter((one) => one.name !== container);
-    const containerStatuses = [...others, { ...statusOf(pod, container), name: container, ...change }];
-    const serves = !this.#unready.has(name) && containerStatuses.every(({ state }) => state?.running);
+    const passes = !this.#unready.has(name) && !this.#neverReady.has(name);
+    const containerStatuses = [...others, { ...statusOf(pod, container), name: container, ...change }].map(
+      (one) => ({ ...one, ready: one.state?.running !== undefined && (passes || one.name !== "core") }),
+    );
+    const serves = containerStatuses.every(({ ready }) => ready);
     const conditions = [{ type: "Ready", status: serves ? "True" : "False" }];
     await this.setStatus(podReference(name), { phase: "Running", conditions, containerStatuses }, call);
     await this.#updateBudget();

@@ -25,6 +25,8 @@ interface CoresInRolloutOptions {
   readonly connected?: boolean;
   /** Pods of each StatefulSet. */
   readonly replicas?: number;
+  /** The source of a volume for Core's data. */
+  readonly data?: object;
   /** The node of each first pod. */
   readonly schedule?: (pod: string) => string;
   readonly annotations?: Readonly<Record<string, string>>;
@@ -44,6 +46,7 @@ export class CoresInRollout implements Containers {
   /** The most Cores that were stopped at once during a rollout. */
   mostStopped = 0;
   readonly #cores = new Map<string, CoreModel>();
+  readonly #isolated = new Set<string>();
   #addresses = 0;
 
   private constructor(threshold: number | undefined) {
@@ -90,8 +93,15 @@ export class CoresInRollout implements Containers {
     for (const other of to) if (other !== pod) this.network.connect(this.core(pod), this.core(other).address);
   }
 
+  /** Its Core has no peers, as with a wrong configuration that has been corrected since. */
+  isolateUntilRestart(pod: string): void {
+    this.#isolated.add(pod);
+    this.network.cut(this.core(pod));
+  }
+
   async start(pod: string, hasAgent: boolean): Promise<boolean> {
     if (this.broken.has(pod)) return false;
+    if (this.#isolated.delete(pod)) this.network.heal(this.core(pod));
     this.network.move(this.core(pod), this.#address());
     this.core(pod).start();
     if (hasAgent) this.connect(pod);
