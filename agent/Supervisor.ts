@@ -20,6 +20,8 @@ interface SupervisorOptions {
   readonly create: () => Supervised;
   /** Whether a failure starts a new agent. Otherwise `run` rejects with it. */
   readonly keepsRunning: boolean;
+  /** Called with true when an agent has failed, and with false when one starts. */
+  readonly onFailed?: (failed: boolean) => void;
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Log;
@@ -55,6 +57,7 @@ export class Supervisor {
         if (clock.monotonic() - startedAt >= resetAfterMs) failures = 0;
         const delayMs = backoffDelay(backoffMs, failures, random);
         this.#report(error, delayMs);
+        this.#options.onFailed?.(true);
         await clock.sleep(delayMs, signal).catch(() => undefined);
       }
     }
@@ -83,6 +86,7 @@ export class Supervisor {
     const { agent, close } = this.#options.create();
     this.#agent = agent;
     this.#failure = undefined;
+    this.#options.onFailed?.(false);
     this.#started = true;
     try {
       await agent.run(signal);

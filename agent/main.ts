@@ -90,7 +90,7 @@ async function run(signal: AbortSignal): Promise<void> {
   const core = new HttpCoreApi({ url: coreUrl ?? "", reloadPath, clock });
   const coreHealth = new CoreHealthCheck({ core, clock, signal });
   const create = (): Supervised => createAgent(core, metrics);
-  const supervisor = new Supervisor({ create, keepsRunning, clock, random, log });
+  const supervisor = new Supervisor({ create, keepsRunning, onFailed: metrics.failed, clock, random, log });
   const server =
     health &&
     new AgentHttpServer({

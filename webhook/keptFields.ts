@@ -53,6 +53,15 @@ const container = {
   readinessProbe: {},
 } as const;
 
+const podController = {
+  characters: 8 * 1024,
+  fields: {
+    metadata: keptMetadata,
+    spec: { replicas: true, template: { metadata: { labels: { [labels.nodeType]: true } } } },
+    status: { replicas: true },
+  },
+} as const;
+
 /**
  * The fields that the webhook and its provisioner read from tenants' objects. Objects of other kinds are kept
  * whole.
@@ -84,9 +93,15 @@ export const keptFields: KeptFields = {
         overhead: true,
         serviceAccountName: true,
       },
-      status: { phase: true, conditions: { type: true, status: true } },
+      status: {
+        phase: true,
+        conditions: { type: true, status: true, reason: true },
+        containerStatuses: { name: true, state: { running: {} } },
+      },
     },
   },
+  StatefulSet: podController,
+  ReplicaSet: podController,
   NetworkPolicy: {
     characters: 64 * 1024,
     fields: {

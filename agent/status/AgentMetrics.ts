@@ -27,6 +27,10 @@ export class AgentMetrics extends MetricSet {
     "stellar_peer_agent_leader",
     "1 while this agent is the leader, which publishes the list; absent if it does not take part in the election.",
   );
+  readonly #failed = this.gauge(
+    "stellar_peer_agent_failed",
+    "1 while the agent waits to start again after a wrong setting or a failed loop.",
+  );
   readonly #dropped = this.counter(
     "stellar_peer_agent_objects_dropped_total",
     "API objects ignored because they are too large, by kind.",
@@ -56,6 +60,12 @@ export class AgentMetrics extends MetricSet {
 
   /** Adds the agent's own network as a label to every series without a network of its own. */
   readonly network = (name: string): void => this.#label("network", name.length > longest ? "other" : name);
+
+  /** A failed agent does not ask Core, so its last verdict must neither raise nor hide an alert. */
+  readonly failed = (failed: boolean): void => {
+    this.#failed.set(failed ? 1 : 0);
+    if (failed) this.apply.forgetCore();
+  };
 
   readonly dropped = (kind: string): void => this.#dropped.inc({ kind });
 

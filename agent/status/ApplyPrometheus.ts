@@ -3,8 +3,10 @@ import type { PeeringProblems } from "../../lib/contract/status/AgentStatus.ts";
 import type { Quorum } from "../../lib/contract/status/Quorum.ts";
 import { type DropReason, dropReasons, peerSources } from "../../lib/contract/status/statusCodes.ts";
 import type { ApplyGauges, ApplyMetrics } from "../apply/ApplyMetrics.ts";
+import { countBy } from "../discover/plan/omissions.ts";
 import type { MountedMetrics } from "../files/MountedList.ts";
 import { MetricSet } from "./MetricSet.ts";
+import { NetworkLabels } from "./NetworkLabels.ts";
 
 /** Prometheus metrics for the apply loop and the mounted list. */
 export class ApplyPrometheus extends MetricSet implements ApplyMetrics, MountedMetrics {
@@ -12,6 +14,12 @@ export class ApplyPrometheus extends MetricSet implements ApplyMetrics, MountedM
     "stellar_peer_agent_lists_received_total",
     "New valid lists that were mounted.",
   );
+  readonly #listed = this.gauge(
+    "stellar_peer_agent_list_peers",
+    "Validators in the last valid mounted list, by network. The list also names networks that no label does.",
+    "network",
+  );
+  readonly #networks = new NetworkLabels();
   readonly #rejected = this.counter(
     "stellar_peer_agent_lists_rejected_total",
     "Mounted lists that were unusable, by reason.",
@@ -54,7 +62,7 @@ export class ApplyPrometheus extends MetricSet implements ApplyMetrics, MountedM
   );
   readonly #stalled = this.gauge(
     "stellar_peer_agent_core_stalled",
-    "1 while Core closes no ledgers and is not catching up; absent if it does not answer or never closed one.",
+    "1 while Core closes no ledgers and is not catching up; absent if it does not answer, or waits for its first ledger.",
   );
   readonly #differs = this.gauge(
     "stellar_peer_agent_list_differs_seconds",
@@ -113,8 +121,11 @@ export class ApplyPrometheus extends MetricSet implements ApplyMetrics, MountedM
     for (const reason of Object.keys(dropReasons)) this.#drops.inc({ reason }, 0);
   }
 
-  listReceived(): void {
+  listReceived(peers: readonly { readonly network: string }[]): void {
     this.#received.inc();
+    this.#listed.reset();
+    const counts = this.#networks.apply(countBy(peers, ({ network }) => network));
+    for (const [network, count] of counts) this.#listed.set({ network }, count);
   }
 
   listRejected(reason: string): void {
@@ -157,6 +168,12 @@ export class ApplyPrometheus extends MetricSet implements ApplyMetrics, MountedM
     this.#unread.set(unread);
     this.#quorumSeen(quorum);
     this.#problemsSeen(problems);
+  }
+
+  /** Withdraws the verdict on Core until the next reconcile. */
+  forgetCore(): void {
+    this.#healthy.remove();
+    this.#stalled.remove();
   }
 
   #problemsSeen({ noPeers, omission, sharedAddresses = [], sharedNodeIds = [] }: PeeringProblems): void {

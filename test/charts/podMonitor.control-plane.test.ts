@@ -112,7 +112,8 @@ function testPodMonitor({ rules, podMonitor: monitor }: Monitoring): void {
 
   for (const [index, endpoint] of endpoints.entries())
     it(`lets a pod raise each alert about agents once, whatever labels it invents (endpoint ${index})`, async (t) => {
-      const { discovery, publish, apply, registry } = agent(false);
+      const { discovery, publish, apply, failed, registry } = agent(false);
+      failed(true);
       discovery.failing("StellarNode", true);
       discovery.viewUpdated(new Map(), new Map([["list-full", 1]]));
       publish.withholding("shrinking");
@@ -162,6 +163,7 @@ function testPodMonitor({ rules, podMonitor: monitor }: Monitoring): void {
     const { discovery, publish, apply } = metrics;
     metrics.network("n".repeat(63));
     const networks = Array.from({ length: 200 }, (_, index) => [`network-${index}`, 1] as const);
+    apply.listReceived(networks.map(([network]) => ({ network })));
     const omissions = Object.keys(omissionReasons).map((reason) => [reason, 1] as const);
     discovery.viewUpdated(new Map(networks), new Map(omissions));
     for (const reason of Object.keys(withholdReasons) as (keyof typeof withholdReasons)[])

@@ -1,6 +1,7 @@
 import { Counter, Gauge, type Registry } from "prom-client";
 import type { LinkStatus } from "../../lib/contract/status/LinkStatus.ts";
 import type { ProblemCounts, ProvisionMetrics } from "./report/ProvisionMetrics.ts";
+import type { ValidatorCounts } from "./survey/countValidators.ts";
 
 /** The provisioner's metrics; all zero in a replica that does not lead. */
 export class ProvisionPrometheus implements ProvisionMetrics {
@@ -13,6 +14,12 @@ export class ProvisionPrometheus implements ProvisionMetrics {
     name: "stellar_peer_webhook_unprovisioned_objects",
     help: "Objects that the provisioner can't maintain: foreign (not created by it), failed, contested (others keep changing them) or unbound (service accounts without rights).",
     labelNames: ["kind"] as const,
+    registers: [],
+  });
+  readonly #validators = new Gauge({
+    name: "stellar_peer_webhook_validators",
+    help: "Validators that should run in enabled namespaces: running, down (Core's container does not run), starting, or absent (no pod, or no working node).",
+    labelNames: ["namespace", "state"] as const,
     registers: [],
   });
   readonly #missing = new Gauge({
@@ -66,6 +73,7 @@ export class ProvisionPrometheus implements ProvisionMetrics {
     const metrics = [
       this.#namespaces,
       this.#problems,
+      this.#validators,
       this.#missing,
       this.#outdated,
       this.#unlisted,
@@ -101,6 +109,12 @@ export class ProvisionPrometheus implements ProvisionMetrics {
   pods(missing: ReadonlyMap<string, number>, outdated: ReadonlyMap<string, number>): void {
     setEach(this.#missing, missing);
     setEach(this.#outdated, outdated);
+  }
+
+  validators(counts: ValidatorCounts): void {
+    this.#validators.reset();
+    for (const [namespace, states] of counts)
+      for (const [state, count] of Object.entries(states)) this.#validators.set({ namespace, state }, count);
   }
 
   unlisted(counts: ReadonlyMap<string, number>): void {

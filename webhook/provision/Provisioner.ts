@@ -230,6 +230,7 @@ export class Provisioner {
       plan: settings.webhookEnabled ? planInjection : planPolicyInjection,
       remediation: settings.provisioner.remediation,
       lease: { namespace: settings.pod.namespace, name: settings.provisioner.lease },
+      controllers: () => view.observeControllers(),
       changed: podsChanged,
     });
     const listCheck = new ListCheck({ ...shared, list: () => this.#memory.last });

@@ -353,12 +353,8 @@ spec:
               Those peers are down, a NetworkPolicy keeps Core's peer port closed between them, or Core has no free slot
               for them. `/status` of the agent names them and how often they were tried; Core itself runs on.
         - alert: StellarPeerNetworkStopped
-          # Agents before 0.4.0 don't export core_stalled, so a healthy Core also shows that a network runs. The alert fires
-          # per namespace and not per network, because a pod can report any number of networks.
-          expr: >-
-            count by (cluster, namespace) (stellar_peer_agent_core_stalled{installation="{{ include "spd.namespace" $ }}"} == 1
-            unless on (cluster, network) (stellar_peer_agent_core_stalled{installation="{{ include "spd.namespace" $ }}"} == 0
-            or on (cluster, network) stellar_peer_agent_core_healthy{installation="{{ include "spd.namespace" $ }}"} == 1)) > 0
+          expr: |-
+            {{- include "spd.networkStopped" $ | nindent 12 }}
           for: 2m
           labels:
             severity: critical
@@ -367,8 +363,21 @@ spec:
             runbook: docs/troubleshooting.md#stellarpeernetworkstopped
             summary: {{ "The network of {{ $value }} Cores in namespace {{ $labels.namespace }} closes no ledgers." | quote }}
             description: >-
-              Too few validators of their quorum sets take part. `kubectl stellar-peers status` says since when, who is missing,
-              and why.
+              Their Cores do not run or answer, or too few validators of their quorum sets take part.
+              `kubectl stellar-peers status` says who is missing, and why.
+        - alert: StellarPeerAgentDown
+          expr: |-
+            {{- include "spd.agentDown" $ | nindent 12 }}
+          for: 3m
+          labels:
+            severity: warning
+          annotations:
+            runbook_url: {{ include "spd.runbook" $ }}#stellarpeeragentdown
+            runbook: docs/troubleshooting.md#stellarpeeragentdown
+            summary: {{ "Agent {{ $labels.namespace }}/{{ $labels.pod }} has failed or does not answer." | quote }}
+            description: >-
+              Its Core may run on, but no alert sees its ledgers. `kubectl stellar-peers status` says why the agent is down.
+              If it runs, let Prometheus reach its port.
         - alert: StellarPeerQuorumAtRisk
           expr: count by (cluster, namespace) (stellar_peer_agent_core_quorum_fail_at{installation="{{ include "spd.namespace" $ }}"} == 1) > 0
           for: 10m

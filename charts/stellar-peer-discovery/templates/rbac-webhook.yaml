@@ -34,6 +34,10 @@ rules:
   - apiGroups: [""]
     resources: [pods]
     verbs: [list, watch]
+  # Count validators whose pods can't be created, for the alerts.
+  - apiGroups: [apps]
+    resources: [statefulsets, replicasets]
+    verbs: [list, watch]
   # Report missing service accounts.
   - apiGroups: [""]
     resources: [serviceaccounts]

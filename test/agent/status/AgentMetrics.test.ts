@@ -17,7 +17,7 @@ function use(metrics: AgentMetrics): void {
   publish.conflict();
   publish.refused();
   publish.restored();
-  apply.listReceived();
+  apply.listReceived([{ network: "testnet" }]);
   apply.listRejected("schema");
   apply.listRefused("schema");
   apply.reloaded("unsupported");

@@ -7,6 +7,7 @@ import { countBy } from "../../../agent/discover/plan/omissions.ts";
 import { MountedList } from "../../../agent/files/MountedList.ts";
 import { Publisher } from "../../../agent/publish/Publisher.ts";
 import { AgentMetrics } from "../../../agent/status/AgentMetrics.ts";
+import { Supervisor } from "../../../agent/Supervisor.ts";
 import { labels } from "../../../lib/contract/names.ts";
 import { renderPeers } from "../../../lib/contract/renderPeers.ts";
 import { withholdReasons } from "../../../lib/contract/status/statusCodes.ts";
@@ -14,6 +15,7 @@ import { ApiError } from "../../../lib/kube/ApiError.ts";
 import { defaultElectionTiming } from "../../../lib/kube/election/electionTiming.ts";
 import { LeaderElector } from "../../../lib/kube/election/LeaderElector.ts";
 import type { KubeApi } from "../../../lib/kube/KubeApi.ts";
+import { ConfigurationError } from "../../../lib/runtime/ConfigurationError.ts";
 import { Notifier } from "../../../lib/runtime/Notifier.ts";
 import { WebhookMetrics } from "../../../webhook/admission/WebhookMetrics.ts";
 import { parseInjectionSettings } from "../../../lib/inject/injectionSettings.ts";
@@ -331,8 +333,25 @@ describe("each alert of the chart, by the fault that it is for", { skip }, () =>
     await scene.after(3, "StellarPeerNetworkStopped");
   });
 
-  itFires("StellarPeerCoreUnhealthy", "the network has halted", async () => {
-    agent().apply.reconciled({ ...healthy, healthy: false });
+  itFires("StellarPeerAgentDown", "a setting of the agent is wrong", async () => {
+    const create = (): never => {
+      throw new ConfigurationError(["RELOAD is invalid"]);
+    };
+    const { clock } = scene;
+    const supervisor = new Supervisor({
+      create,
+      keepsRunning: true,
+      onFailed: agent().failed,
+      clock,
+      random,
+      log,
+    });
+    run((signal) => supervisor.run(signal));
+    await scene.after(4, "StellarPeerAgentDown");
+  });
+
+  itFires("StellarPeerCoreUnhealthy", "a Core catches up for long", async () => {
+    agent().apply.reconciled({ ...healthy, healthy: false, stalled: false });
     await scene.after(16, "StellarPeerCoreUnhealthy");
   });
 
@@ -350,6 +369,7 @@ describe("each alert of the chart, by the fault that it is for", { skip }, () =>
       remediation: "off",
       lease: { namespace: installation, name: "provisioner" },
       observe: () => ({ namespaces: observed, injected: [], bare: [makePod("v0")] }),
+      controllers: () => [],
       changed: new Notifier(),
     });
     run((signal) => surveyor.run(signal));
@@ -525,6 +545,7 @@ describe("each alert of the chart, by the fault that it is for", { skip }, () =>
         "StellarPeerDocumentRejected",
         "StellarPeerDiscoveryFailing",
         "StellarPeerPublishingWithheld",
+        "StellarPeerNetworkStopped",
         "StellarPeerCoreUnhealthy",
         "StellarPeerCoreNotConnected",
       );

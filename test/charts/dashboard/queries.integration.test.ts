@@ -6,6 +6,7 @@ import { ProvisionPrometheus } from "../../../webhook/provision/ProvisionPrometh
 import { noProblems } from "../../../webhook/provision/report/ProvisionMetrics.ts";
 import { earlierAgent } from "../prometheus/earlierAgent.ts";
 import { type Expectation, promtool, testRules } from "../prometheus/promtool.ts";
+import type { Labels } from "../prometheus/readMonitoring.ts";
 import { Recording } from "../prometheus/Recording.ts";
 import { readDashboard, withVariables } from "./readDashboard.ts";
 
@@ -44,6 +45,7 @@ async function scrapeTroubled(): Promise<Recording> {
     });
     webhook.decided({ action: "skip", reason: "pod-disabled", detail: "", warnings: [] }, false, 0.002);
     provision.pods(new Map([["a", 2]]), new Map([["a", 1]]));
+    provision.validators(new Map([["a", { running: 1, down: 0, starting: 0, absent: 2 }]]));
     provision.unlisted(new Map([["a", 1]]));
     provision.problems({ ...noProblems, foreign: 1 });
     provision.missingAccounts(new Map([["a", 1]]));
@@ -90,6 +92,15 @@ function wrong(...legends: readonly string[]): Expectation {
   return { query: `count by (legend) (${rows.join(" or ")})`, series: legends.map((legend) => ({ legend })) };
 }
 
+function queryOf(title: string): string {
+  return dashboard.panels.find((panel) => panel.title === title)?.targets[0]?.expr ?? "";
+}
+
+/** Expects exactly these series, each with its value as the label `value`. */
+function shows(query: string, ...series: readonly Labels[]): Expectation {
+  return { query: `count_values without () ("value", ${withVariables(query)})`, series };
+}
+
 function recordOnce(text: string): Recording {
   const recording = new Recording();
   recording.add([{ labels: { namespace: "stellar", pod: "alpha-0" }, text }]);
@@ -128,6 +139,7 @@ describe("the dashboard's queries, evaluated by promtool", { skip: promtool.skip
       "one more failure stops Core: stellar/alpha-0",
       "pods without an agent: a",
       "pods not listed: a",
+      "validators absent: a",
       "given no peer: stellar/alpha-0",
       "sees a node id twice: stellar/alpha-0",
       "peers share an address: stellar/alpha-0",
@@ -135,6 +147,27 @@ describe("the dashboard's queries, evaluated by promtool", { skip: promtool.skip
       "copies or rights, foreign",
     );
     await testRules(await scrapeTroubled(), [], [expected]);
+  });
+
+  it("count validators whose pods do not run as unhealthy Cores", async () => {
+    await testRules(await scrapeTroubled(), [], [shows(queryOf("Cores not healthy"), { value: "3" })]);
+  });
+
+  it("tell apart the validators of networks that no label names, also when filtered", async () => {
+    const agent = new AgentMetrics({ version: "1" });
+    agent.network("custom-a");
+    agent.discovery.viewUpdated(new Map([["", 3]]), new Map());
+    agent.apply.listReceived(["custom-a", "custom-a", "custom-b"].map((network) => ({ network })));
+    const query = queryOf("Validators seen");
+    const own = { network: "custom-a", value: "2" };
+    await testRules(
+      recordOnce(await agent.registry.metrics()),
+      [],
+      [
+        shows(query, own, { network: "custom-b", value: "1" }),
+        shows(query.replaceAll("$network", "custom-a"), own),
+      ],
+    );
   });
 
   it("show nothing wrong while all is well", async () => {

@@ -15,9 +15,9 @@ export function formatSeries(labels: Labels, name = ""): string {
   return `${name}{${pairs.join(",")}}`;
 }
 
-/** The project's own samples, by series. A label that the target has too is renamed, as without honor_labels. */
+/** The project's own samples and `up`, by series. A label that the target has too is renamed, as without honor_labels. */
 function* samplesOf({ labels: target, text }: Scrape): Generator<readonly [string, string]> {
-  for (const [, name, own = "", value = ""] of text.matchAll(/^(stellar_peer_\w+)(\{.*\})? (\S+)$/gm)) {
+  for (const [, name, own = "", value = ""] of text.matchAll(/^(stellar_peer_\w+|up)(\{.*\})? (\S+)$/gm)) {
     const labels = [...own.matchAll(/(\w+)=("(?:[^"\\]|\\.)*")/g)].map(
       ([, key = "", quoted = ""]) =>
         [key in target ? `exported_${key}` : key, JSON.parse(quoted) as string] as const,

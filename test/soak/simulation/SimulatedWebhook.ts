@@ -25,6 +25,7 @@ export class SimulatedWebhook {
         namespaces: ignore,
         problems: ignore,
         pods: ignore,
+        validators: ignore,
         evicted: ignore,
         unlisted: ignore,
         missingAccounts: ignore,

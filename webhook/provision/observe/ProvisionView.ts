@@ -15,6 +15,7 @@ import type { Reflector } from "../../../lib/kube/reflector/Reflector.ts";
 import { inNamespaces, ReflectorSet } from "../../../lib/kube/reflector/ReflectorSet.ts";
 import type { Clock } from "../../../lib/runtime/Clock.ts";
 import type { Random } from "../../../lib/runtime/Random.ts";
+import type { PodController } from "../survey/countValidators.ts";
 import type { PodObservation } from "../survey/surveyPods.ts";
 import type { LinkedClusters } from "../links/LinkedClusters.ts";
 import type { ListMemory } from "./ListMemory.ts";
@@ -57,6 +58,8 @@ export class ProvisionView {
   readonly #pods: Reflector<ClusterPod>;
   readonly #validatorsWithoutAgent: Reflector<ClusterPod>;
   readonly #podsRequestingAgent: Reflector<ClusterPod>;
+  readonly #statefulSets: Reflector<PodController>;
+  readonly #replicaSets: Reflector<PodController>;
   readonly #original: Reflector<ConfigMap>;
   readonly #lease: Reflector<Lease>;
   readonly #copies: Reflector<ConfigMap | ListCopy>;
@@ -87,6 +90,9 @@ export class ProvisionView {
     this.#pods = this.#watch(collections.injected, onBoth);
     this.#validatorsWithoutAgent = this.#watch(collections.validatorsWithoutAgent, onBoth);
     this.#podsRequestingAgent = this.#watch(collections.podsRequestingAgent, onPods);
+    // Any workload of the cluster changes these, so they wait for the next survey.
+    this.#statefulSets = this.#watch(collections.statefulSets, () => undefined);
+    this.#replicaSets = this.#watch(collections.replicaSets, () => undefined);
     this.#original = this.#watch(collections.original, () => this.#onOriginal());
     this.#lease = this.#watch(collections.lease, () => this.#onLease());
     this.#copies = this.#watch(collections.copies, onChange);
@@ -166,6 +172,13 @@ export class ProvisionView {
     };
   }
 
+  /** The controllers that may have validators. Omits those whose watch fails: they may have been deleted since. */
+  observeControllers(): readonly PodController[] {
+    return [this.#statefulSets, this.#replicaSets].flatMap((reflector) =>
+      reflector.failure() ? [] : [...reflector.items().values()],
+    );
+  }
+
   /** The NetworkPolicies of these namespaces, and all of our own. Undefined until their watches have synced. */
   #observePolicies(namespaces: readonly string[]): readonly NetworkPolicy[] | undefined {
     // The chart grants the right to read policies only with this setting.
@@ -238,6 +251,8 @@ export class ProvisionView {
     return {
       "watch of bare validators": this.#validatorsWithoutAgent,
       "watch of bare pods that ask for an agent": this.#podsRequestingAgent,
+      "watch of StatefulSets": this.#statefulSets,
+      "watch of ReplicaSets": this.#replicaSets,
     };
   }
 

@@ -41,6 +41,9 @@ export function watchedCollections({ settings, namespaceSelector, podSelector }:
     injected: pods(`${labels.injected}=true`),
     validatorsWithoutAgent: pods(labels.nodeType, withoutAgent),
     podsRequestingAgent: pods(enabled, withoutAgent),
+    // A StatefulSet need not have the labels of its pods. A Deployment gives them to its ReplicaSets.
+    statefulSets: { apiVersion: "apps/v1", kind: "StatefulSet" },
+    replicaSets: { apiVersion: "apps/v1", kind: "ReplicaSet", labelSelector: labels.nodeType },
     original: { apiVersion: "v1", kind: "ConfigMap", namespace, name: peersConfigMap },
     lease: { apiVersion: "coordination.k8s.io/v1", kind: "Lease", namespace, name: peersLease },
     // By name, which needs no right to read other ConfigMaps.

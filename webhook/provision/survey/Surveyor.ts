@@ -2,6 +2,7 @@ import type { ClusterPod } from "../../../lib/kube/KubeObject.ts";
 import { ChangeFilter } from "../../../lib/runtime/ChangeFilter.ts";
 import type { Notifier } from "../../../lib/runtime/Notifier.ts";
 import { describeOutdatedAgent } from "../../../lib/inject/describeOutdatedAgent.ts";
+import { countValidators, type PodController, type ValidatorCounts } from "./countValidators.ts";
 import { Evictor, type EvictorOptions } from "./Evictor.ts";
 import {
   countByNamespace,
@@ -15,6 +16,7 @@ import {
 /** The survey's metrics. A namespace that a map lacks has 0. */
 export interface SurveyMetrics {
   pods(missing: ReadonlyMap<string, number>, outdated: ReadonlyMap<string, number>): void;
+  validators(counts: ValidatorCounts): void;
   evicted(): void;
 }
 
@@ -25,6 +27,7 @@ interface SurveyorOptions extends EvictorOptions, Omit<SurveyOptions, "serverMin
   readonly remediation: "off" | "evict";
   /** Undefined until every watch has synced. */
   readonly observe: () => PodObservation | undefined;
+  readonly controllers: () => readonly PodController[];
   /** Notified when the pods change. */
   readonly changed: Notifier;
 }
@@ -37,7 +40,8 @@ const resyncPeriodMs = 30_000;
 
 /**
  * Reports validator pods without an agent or with an outdated one: in metrics, in an Event on each pod, and in the log
- * when they change. If configured, it passes those without an agent to the Evictor.
+ * when they change. It also counts the validators by their state. If configured, it passes those without an agent
+ * to the Evictor.
  */
 export class Surveyor {
   readonly #options: SurveyorOptions;
@@ -60,15 +64,17 @@ export class Surveyor {
       }
     } finally {
       metrics.pods(new Map(), new Map());
+      metrics.validators(new Map());
     }
   }
 
   async #survey(signal: AbortSignal): Promise<void> {
-    const { metrics, observe, serverMinor } = this.#options;
+    const { controllers, metrics, observe, serverMinor } = this.#options;
     const [observed, minor] = [observe(), serverMinor()];
     if (!observed || minor === undefined) return;
     const survey = surveyPods(observed, { ...this.#options, serverMinor: minor });
     metrics.pods(countByNamespace(survey.missing), countByNamespace(survey.outdated));
+    metrics.validators(countValidators(observed, controllers()));
     this.#report(survey);
     await this.#evictor?.evictNext(observed, survey, signal);
   }

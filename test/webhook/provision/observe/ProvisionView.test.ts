@@ -70,7 +70,7 @@ async function start(late: number) {
 describe("what the provisioner sees at its start", () => {
   it("is reported as soon as it is complete, whichever part comes last", async () => {
     const { asked } = await start(0);
-    assert.equal(asked.length, 11);
+    assert.equal(asked.length, 13);
     for (const late of asked.keys()) {
       const { provisioning, surveying } = await start(late + 1);
       const what = JSON.stringify(asked[late]);

@@ -64,6 +64,7 @@ class RunningAccountCheck {
         namespaces: () => undefined,
         problems: () => undefined,
         pods: () => undefined,
+        validators: () => undefined,
         unlisted: () => undefined,
         evicted: () => undefined,
         links: () => undefined,
