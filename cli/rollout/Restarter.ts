@@ -54,7 +54,7 @@ function describeRemoval(
 ): Removal {
   const bare = validator ? validators.map(({ pod }) => pod) : [];
   const eviction = describeEviction(step.pod, { bare, injected: [], namespaces: new Map() });
-  return { step, eviction, core: validator?.core, pod: (validator ?? step).pod, isRepair: false };
+  return { step, eviction, core: validator?.core, pod: (validator ?? step).pod };
 }
 
 /** Restarts pods one at a time, each when its network can spare it. */
@@ -119,10 +119,7 @@ export class Restarter {
     if (turn.verdict !== "go") return objectTo(turn);
     const objection = await rehearseRemoval(turn, survey, options, context);
     if (objection) return objection;
-    const removal = {
-      ...describeRemoval(turn.step, turn.validator, survey),
-      isRepair: isRepair(turn, withoutSkipped(survey, options), options),
-    };
+    const removal = describeRemoval(turn.step, turn.validator, survey);
     this.#open.set(turn.step, removal);
     const answer = await requestRemoval(turn.validator.pod, { ...options, dryRun: false }, context);
     if (!["admitted", "unavailable", "gone"].includes(answer.state)) this.#open.delete(turn.step);
@@ -149,6 +146,7 @@ export class Restarter {
     const { clock } = context;
     const { step } = removal;
     const { force, onProgress } = this.#options;
+    const wasUp = removal.core !== undefined && isUp({ ...step, core: removal.core });
     let stillSince: number | undefined;
     const check = async (): Promise<Check<boolean>> => {
       const survey = await this.#survey(context);
@@ -167,7 +165,8 @@ export class Restarter {
         );
         return { done: true };
       }
-      if (removal.isRepair && this.#mayRepairNext(validator, survey)) return { done: false };
+      // If this restart has stopped the network, as --force may, the network must run again first.
+      if (!wasUp && this.#mayRepairNext(validator, survey)) return { done: false };
       stillSince = this.#needsOthers(validator, survey) ? (stillSince ?? clock.monotonic()) : undefined;
       if (clock.monotonic() - (stillSince ?? Infinity) >= stalledAfterSeconds * 1_000) return { done: false };
       const { core } = validator;

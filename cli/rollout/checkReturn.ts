@@ -22,8 +22,6 @@ export interface Removal {
   readonly core: CoreState | undefined;
   /** The pod as it was last seen. */
   readonly pod: ClusterPod;
-  /** Its network had stopped before, so the next pod does not wait for a ledger. */
-  readonly isRepair: boolean;
 }
 
 /** Why Kubernetes does not run a validator's containers. */

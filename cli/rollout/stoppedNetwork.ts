@@ -18,14 +18,21 @@ export function missesSomeone({ core }: Validator): boolean {
   return [...sets.values()].flatMap(keysOf).some((one) => one !== key && !heard.has(one));
 }
 
-/** The other pods of its network. A Core that is down can't name that, but it is none in which all validators vote. */
+/**
+ * The other validators of its network. A Core that does not answer can't name that, so the nearest stand in: those of its
+ * controller, or else of its namespace, or else all. If it is down, its network is none in which all validators vote.
+ */
 function networkAround(validator: Validator, survey: Survey): readonly Validator[] {
-  return neighborsOf(validator, survey).filter(
-    (other) =>
-      validator.core.state === "answers" ||
-      controllerOf(other.pod) === controllerOf(validator.pod) ||
-      missesSomeone(other),
+  const { core, pod } = validator;
+  const neighbors = neighborsOf(validator, survey);
+  if (core.state === "answers") return neighbors;
+  const replicas = neighbors.filter((other) => controllerOf(other.pod) === controllerOf(pod));
+  if (replicas.length > 0) return replicas;
+  const possible = neighbors.filter(
+    (other) => isMeantToVote(other.pod) && (core.state === "unknown" || missesSomeone(other)),
   );
+  const near = possible.filter((other) => other.pod.metadata.namespace === pod.metadata.namespace);
+  return near.length > 0 ? near : possible;
 }
 
 /** True if every Core of its network is known to have closed no ledger for a while, or not to run. */
@@ -41,7 +48,7 @@ function losesLedger({ core, pod }: Validator): boolean {
   if (volume?.lasts) return false;
   if (core.state === "answers") return core.report.ledger > genesis;
   const hasRun = ownContainers(pod).some(({ name }) => statusOf(pod, name)?.containerID);
-  return ["down", "booting"].includes(core.state) && volume !== undefined && hasRun;
+  return core.state !== "standalone" && volume !== undefined && hasRun;
 }
 
 function isPublic({ core, pod }: Validator): boolean {
@@ -62,6 +69,9 @@ export function findLastCopy(
   const { core, pod } = validator;
   if (isUp(validator) || !isMeantToVote(pod) || isPublic(validator) || !losesLedger(validator))
     return undefined;
+  const others = networkAround(validator, survey);
+  // If no Core can be asked, nothing says that the network has stopped.
+  if ([validator, ...others].every((one) => one.core.state === "unknown")) return undefined;
   const ledger = core.state === "answers" ? core.report.ledger : undefined;
   const keepsCopy = (other: Validator): boolean => {
     const lasts = findDataVolume(other.pod)?.lasts ?? false;
@@ -69,6 +79,6 @@ export function findLastCopy(
       return lasts && other.pod.metadata.namespace === pod.metadata.namespace;
     return other.core.report.ledger >= (ledger ?? genesis + 1) && (lasts || !following.has(other.name));
   };
-  if (networkAround(validator, survey).some(keepsCopy)) return undefined;
+  if (others.some(keepsCopy)) return undefined;
   return `this rollout may erase the last copy of ${ledger === undefined ? "the ledger" : `ledger ${ledger}`}: no pod is known to keep it on a lasting volume`;
 }

@@ -104,6 +104,26 @@ describe("the last copy of the ledger", () => {
     assert.deepEqual(scene.cluster.history, []);
   });
 
+  it("survives --force while a crashing Core runs for a moment, and can't be asked", async () => {
+    const scene = await stopped(emptyDir);
+    for (const pod of pods.slice(1)) await scene.cluster.crash(pod);
+    await scene.stop("v-0");
+    await scene.cluster.changeTemplate("v", fix);
+    assert.match((await scene.run("--yes --restart=all --force")).error, /last copy of the ledger/);
+    assert.deepEqual(scene.cluster.history, []);
+  });
+
+  it("is not taken to be with another network that also misses a validator", async () => {
+    const scene = await stopped(emptyDir);
+    for (const pod of pods) scene.core(pod.replace("v", "w"), { passphrase: "other" });
+    await scene.cluster.addValidator("w", { replicas: 4, data: claim });
+    await scene.clock.advance(60_000);
+    for (const pod of [...pods, "w-0"]) await scene.cluster.crash(pod);
+    await scene.clock.advance(60_000);
+    assert.match((await scene.run("--yes --restart=all -l app=v")).error, /last copy of the ledger/);
+    assert.deepEqual(scene.cluster.history, []);
+  });
+
   it("is not at stake while a skipped pod keeps it", async () => {
     const scene = await stopped(emptyDir);
     await scene.cluster.changeTemplate("v", fix);
