@@ -28,7 +28,7 @@ export interface MountedRefusal {
 /** Metrics of the mounted list. */
 export interface MountedMetrics {
   /** A new valid list was mounted. */
-  listReceived(peers: readonly { readonly network: string }[]): void;
+  listReceived(): void;
   /** A list was rejected; called once for each distinct content. */
   listRejected(reason: string): void;
   /** Why the current content is rejected; undefined if it is valid. */
@@ -146,7 +146,7 @@ export class MountedList {
     this.#refusal = undefined;
     this.#current = { document, receivedAt: readAt };
     metrics.listRefused(undefined);
-    metrics.listReceived(document.peers);
+    metrics.listReceived();
     const revision = formatRevision(document.revision);
     log.debug(
       { event: "list.received", revision, hash: document.hash },

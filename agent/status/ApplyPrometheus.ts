@@ -3,10 +3,8 @@ import type { PeeringProblems } from "../../lib/contract/status/AgentStatus.ts";
 import type { Quorum } from "../../lib/contract/status/Quorum.ts";
 import { type DropReason, dropReasons, peerSources } from "../../lib/contract/status/statusCodes.ts";
 import type { ApplyGauges, ApplyMetrics } from "../apply/ApplyMetrics.ts";
-import { countBy } from "../discover/plan/omissions.ts";
 import type { MountedMetrics } from "../files/MountedList.ts";
 import { MetricSet } from "./MetricSet.ts";
-import { NetworkLabels } from "./NetworkLabels.ts";
 
 /** Prometheus metrics for the apply loop and the mounted list. */
 export class ApplyPrometheus extends MetricSet implements ApplyMetrics, MountedMetrics {
@@ -14,12 +12,6 @@ export class ApplyPrometheus extends MetricSet implements ApplyMetrics, MountedM
     "stellar_peer_agent_lists_received_total",
     "New valid lists that were mounted.",
   );
-  readonly #listed = this.gauge(
-    "stellar_peer_agent_list_peers",
-    "Validators in the last valid mounted list, by network. The list also names networks that no label does.",
-    "network",
-  );
-  readonly #networks = new NetworkLabels();
   readonly #rejected = this.counter(
     "stellar_peer_agent_lists_rejected_total",
     "Mounted lists that were unusable, by reason.",
@@ -121,11 +113,8 @@ export class ApplyPrometheus extends MetricSet implements ApplyMetrics, MountedM
     for (const reason of Object.keys(dropReasons)) this.#drops.inc({ reason }, 0);
   }
 
-  listReceived(peers: readonly { readonly network: string }[]): void {
+  listReceived(): void {
     this.#received.inc();
-    this.#listed.reset();
-    const counts = this.#networks.apply(countBy(peers, ({ network }) => network));
-    for (const [network, count] of counts) this.#listed.set({ network }, count);
   }
 
   listRejected(reason: string): void {

@@ -163,7 +163,6 @@ function testPodMonitor({ rules, podMonitor: monitor }: Monitoring): void {
     const { discovery, publish, apply } = metrics;
     metrics.network("n".repeat(63));
     const networks = Array.from({ length: 200 }, (_, index) => [`network-${index}`, 1] as const);
-    apply.listReceived(networks.map(([network]) => ({ network })));
     const omissions = Object.keys(omissionReasons).map((reason) => [reason, 1] as const);
     discovery.viewUpdated(new Map(networks), new Map(omissions));
     for (const reason of Object.keys(withholdReasons) as (keyof typeof withholdReasons)[])

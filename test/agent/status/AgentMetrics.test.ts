@@ -17,7 +17,7 @@ function use(metrics: AgentMetrics): void {
   publish.conflict();
   publish.refused();
   publish.restored();
-  apply.listReceived([{ network: "testnet" }]);
+  apply.listReceived();
   apply.listRejected("schema");
   apply.listRefused("schema");
   apply.reloaded("unsupported");

@@ -62,7 +62,7 @@ describe("the deprecated metrics", () => {
     const metrics = new AgentMetrics({ version: "1.2.3" });
     metrics.discovery.changed();
     metrics.discovery.changed();
-    metrics.apply.listReceived([]);
+    metrics.apply.listReceived();
     metrics.apply.listRejected("schema");
     metrics.apply.listRefused("schema");
     metrics.apply.reconciled({ ...gauges, source: "picture" });

@@ -154,14 +154,18 @@ describe("the dashboard's queries, evaluated by promtool", { skip: promtool.skip
   });
 
   it("tell apart the validators of networks that no label names, also when filtered", async () => {
-    const agent = new AgentMetrics({ version: "1" });
-    agent.network("custom-a");
-    agent.discovery.viewUpdated(new Map([["", 3]]), new Map());
-    agent.apply.listReceived(["custom-a", "custom-a", "custom-b"].map((network) => ({ network })));
+    const scrapes = ["custom-a", "custom-a", "custom-b"].map(async (network, index) => {
+      const agent = new AgentMetrics({ version: "1" });
+      agent.network(network);
+      agent.discovery.viewUpdated(new Map([["", 3]]), new Map());
+      return { labels: { pod: `v-${index}` }, text: await agent.registry.metrics() };
+    });
+    const recording = new Recording();
+    recording.add(await Promise.all(scrapes));
     const query = queryOf("Validators seen");
     const own = { network: "custom-a", value: "2" };
     await testRules(
-      recordOnce(await agent.registry.metrics()),
+      recording,
       [],
       [
         shows(query, own, { network: "custom-b", value: "1" }),
