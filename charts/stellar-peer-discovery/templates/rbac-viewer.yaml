@@ -12,10 +12,14 @@ rules:
   - apiGroups: [admissionregistration.k8s.io]
     resources: [mutatingwebhookconfigurations]
     verbs: [list]
-  {{- if ne .Values.injection "webhook" }}
-  # With injection policy: check that the policy is installed and valid.
+  # Check that the fence is installed, and that an injection policy is valid.
   - apiGroups: [admissionregistration.k8s.io]
-    resources: [mutatingadmissionpolicies, mutatingadmissionpolicybindings, validatingadmissionpolicies]
+    resources: [validatingadmissionpolicies]
+    verbs: [list]
+  {{- if ne .Values.injection "webhook" }}
+  # With injection policy: check that the policy is installed.
+  - apiGroups: [admissionregistration.k8s.io]
+    resources: [mutatingadmissionpolicies, mutatingadmissionpolicybindings]
     verbs: [list]
   # With injection policy: read the policy's settings.
   - apiGroups: [""]

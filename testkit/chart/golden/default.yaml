@@ -160,6 +160,10 @@ rules:
   - apiGroups: [admissionregistration.k8s.io]
     resources: [mutatingwebhookconfigurations]
     verbs: [list]
+  # Check that the fence is installed, and that an injection policy is valid.
+  - apiGroups: [admissionregistration.k8s.io]
+    resources: [validatingadmissionpolicies]
+    verbs: [list]
   # Read the webhook's settings and state.
   - apiGroups: [apps]
     resources: [deployments]
