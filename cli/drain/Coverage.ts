@@ -1,7 +1,7 @@
 import type { ClusterPod, KubeObject } from "../../lib/kube/KubeObject.ts";
 import { matchesSelector } from "../../lib/kube/matchesSelector.ts";
 import type { Member } from "./DrainNetwork.ts";
-import type { Allowance } from "./Margin.ts";
+import type { Allowance } from "../network/Margin.ts";
 import type { Budget } from "./observeDrain.ts";
 
 /** Validators that the same budgets select, and how many of them a drain can evict while all pods are Ready. */

@@ -3,10 +3,10 @@ import { type ClusterPod, objectKey } from "../../lib/kube/KubeObject.ts";
 import { hasCompleted, isValidator } from "../../lib/inject/Pod.ts";
 import { mayShareNetwork } from "../../webhook/provision/survey/podHealth.ts";
 import { seenItems } from "../cluster/observe.ts";
-import { splitNetworks } from "../rollout/splitNetworks.ts";
+import { splitNetworks } from "../network/splitNetworks.ts";
 import type { AgentReport } from "../status/readAgentReport.ts";
 import type { StatusObservation } from "../status/StatusObservation.ts";
-import { Margin, type Voter } from "./Margin.ts";
+import { Margin, type Voter } from "../network/Margin.ts";
 
 /** A pod whose Core is in a quorum set. */
 export interface Member extends Voter {

@@ -1,4 +1,4 @@
-import type { FindingCode } from "./findingCodes.ts";
+import { type FindingCode, findingCodes } from "./findingCodes.ts";
 
 /** An observation about a cluster, and what to do about it. */
 export interface Finding {
@@ -35,16 +35,7 @@ export function notVisible(what: string, detail: string): Finding {
   };
 }
 
-const apartCodes: ReadonlySet<FindingCode> = new Set([
-  "validator-not-listed",
-  "no-peers-planned",
-  "node-id-shared",
-  "peers-share-address",
-  "passphrase-differs",
-  "validator-unreachable",
-]);
-
 /** Whether a finding says that a pod is apart from its network, however healthy its Core looks. */
 export function isApart({ code, severity }: Finding): boolean {
-  return severity === "problem" && apartCodes.has(code);
+  return severity === "problem" && findingCodes[code].apart !== undefined;
 }

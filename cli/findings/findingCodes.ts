@@ -1,88 +1,354 @@
 import { cautionCodes } from "../../lib/inject/cautions.ts";
 import { skipReasons } from "../../lib/inject/InjectionDecision.ts";
 
-/** Every finding that `explain` and `status` can report, including the webhook's skip reasons. */
-export const findingCodes = {
-  "network-stopped": "a network has stopped closing ledgers",
-  ...skipReasons,
-  "validator-missing": "a StatefulSet lacks the pod of a validator",
-  "image-not-pulled": "an image can't be pulled",
-  "pod-unschedulable": "no node takes a pod",
-  ...cautionCodes,
-  "webhook-missing": "this project's webhook configuration is missing",
-  "ca-bundle-empty": "the API server has no CA to verify the webhook",
-  "webhook-not-running": "the webhook's Deployment does not exist",
-  "webhook-not-ready": "no replica of the webhook is ready",
-  "webhook-degraded": "replicas of the webhook are missing",
-  "provisioning-fails": "the webhook can't read or write something that agents need",
-  "policy-not-bound": "the injection policy has no binding",
-  "policy-parameter-missing": "the injection policy's ConfigMap does not exist",
-  "policy-type-warning": "the API server warns about the injection policy's expressions",
-  "namespace-missing": "its namespace does not exist",
-  "namespace-not-selected": "its namespace lacks a label that the webhook configuration requires",
-  "pod-not-selected": "it lacks a label that the webhook configuration requires",
-  "several-installations": "more than one release of the chart is in the cluster",
-  "created-before-label": "it is older than its namespace's label",
-  "created-before-webhook": "it is older than the webhook's configuration or the injection policy",
-  "webhook-was-away": "the webhook did not answer when it was created",
-  "policy-was-inactive": "the injection policy was not in effect when it was created",
-  "injection-ended": "it has an agent, but would not get one if recreated",
-  "agent-outdated": "new pods get a different agent version, image or settings",
-  "drop-peers-unset": "a pod of an earlier release drops no peer until it restarts",
-  "agent-blocked": "an agent of an earlier release ignores listed peers",
-  "pod-ipv6-only": "it has no IPv4 address, so it can't be listed",
-  "core-not-running": "a Core has crashed or can't start",
-  "core-not-answering": "a Core does not answer its agent",
-  "passphrase-differs": "a Core has another network passphrase than its fellow validators",
-  "validator-unreachable": "the other Cores can't connect to a validator",
-  "agent-not-running": "its agent is not running",
-  "agent-unreachable": "an agent's status can't be read",
-  "agent-status-invalid": "an agent's status does not match the schema, so its row may be incomplete",
-  "agent-cut-off": "an agent can't reach the API server",
-  "agent-differs": "an agent's validators differ from the published list",
-  "mounted-list-differs": "a mounted list has differed for ten minutes from what its agent sees",
-  "core-not-healthy": "a Core is not healthy",
-  "peers-unconnected": "a Core is not connected to all planned peers",
-  "outbound-slots-full": "a Core refuses a validator because its outbound slots are full",
-  "drop-did-not-help": "an agent dropped peers to make room, and the validator is still not connected",
-  "core-has-no-room": "a Core lacks its quorum and dials nobody, because validators hold its outbound slots",
-  "drop-undone": "ledgers stopped after a drop, so the agent connected the dropped peer again",
-  "quorum-through-siblings": "a Core hears its outside quorum only through listed validators",
-  "preferred-peers-only": "a Core accepts only peers that it prefers",
-  "peer-refuses": "a validator answers, but its Core refuses the connection",
-  "dead-connection": "a dead connection to a validator's former pod keeps its new one out",
-  "quorum-at-risk": "one more failure would stop a Core",
-  "drain-unsafe": "a node drain can take more validators than their network can spare",
-  "drain-blocked": "a node drain would wait forever for a validator",
-  "validators-concentrated": "a node or zone holds more validators than their network can spare",
-  "readiness-not-probed": "a pod asks for readiness, but its agent can't be probed",
-  "readiness-blocks-start": "with readiness, a StatefulSet can't start its validators from nothing",
-  "peer-service-needs-ready": "a Service closes Core's peer port while the pod is unready",
-  "not-visible": "something can't be read",
-  "list-missing": "no list of validators is published",
-  "list-invalid": "the published list can't be used",
-  "list-edited": "the published list was modified after publication",
-  "leader-missing": "no agent is elected",
-  "leader-silent": "the elected agent has not renewed its Lease in time",
-  "validator-not-listed": "a validator is not in the list",
-  "validator-not-labeled": "a pod looks like Core, but is not labeled as a validator",
-  "no-peers-planned": "a Core is given no peer, although its network has other validators",
-  "node-id-shared": "several pods have one node id",
-  "peers-share-address": "a Core sees several peers at one address, as behind a mesh proxy",
-  "copy-missing": "a namespace has no copy of the list",
-  "copy-behind": "a namespace's copy of the list is out of sync",
-  "link-truncated": "a linked cluster has more validators than a link carries",
-  "link-failing": "the link to another cluster has a problem",
-  "server-too-old": "the API server is older than the chart supports",
-  "install-forbidden": "you lack permission to create some chart resources",
-  "object-refused": "the API server refuses an object that the webhook or the provisioner creates",
-  "object-quota": "a quota has no room for an object that the webhook or the provisioner creates",
-  "installed-already": "a release of the chart is already installed",
-  "agent-refused": "the API server refuses a pod because of its agent",
-  "pod-refused": "the API server refuses a pod even without an agent",
-  "dry-run-skipped": "the API server could not be asked whether it admits a pod",
-  "egress-limited": "a NetworkPolicy may keep agents from the API server",
-  "pod-not-injected": "a pod in an enabled namespace has no agent",
-} as const;
+/** All that is known about a finding's code. */
+interface FindingKind {
+  readonly meaning: string;
+  /** The page under docs/ that explains it. */
+  readonly page: `${string}.md${"" | `#${string}`}`;
+  /** It says why a validator takes no part in its network. `status` reports the consequences under it. */
+  readonly isCause?: true;
+  /** The dashboard's label for a pod that is apart from its network, however healthy its Core looks. */
+  readonly apart?: string;
+  /** The dashboard's label for a validator whose Core does not run. */
+  readonly failure?: string;
+}
 
-export type FindingCode = keyof typeof findingCodes;
+function onPage<Code extends string>(meanings: Readonly<Record<Code, string>>, page: FindingKind["page"]) {
+  const entries = Object.entries<string>(meanings).map(([code, meaning]) => [code, { meaning, page }]);
+  return Object.fromEntries(entries) as Record<Code, FindingKind>;
+}
+
+const kinds = {
+  "network-stopped": {
+    meaning: "a network has stopped closing ledgers",
+    page: "troubleshooting.md#stellarpeernetworkstopped",
+  },
+  ...onPage(skipReasons, "reference.md#why-a-pod-gets-no-agent"),
+  "update-stuck": {
+    meaning: "a StatefulSet's new template does not reach its pods",
+    page: "rollout.md#roll-a-fix-into-a-stopped-network",
+  },
+  "validator-missing": {
+    meaning: "a StatefulSet lacks the pod of a validator",
+    page: "troubleshooting.md#a-validator-has-no-pod",
+    isCause: true,
+    failure: "has no pod",
+  },
+  "image-not-pulled": {
+    meaning: "an image can't be pulled",
+    page: "troubleshooting.md#a-pod-does-not-start",
+    isCause: true,
+  },
+  "pod-unschedulable": {
+    meaning: "no node takes a pod",
+    page: "troubleshooting.md#a-pod-does-not-start",
+    isCause: true,
+  },
+  ...onPage(cautionCodes, "troubleshooting.md#a-pod-gets-its-agent-with-a-warning"),
+  "webhook-missing": {
+    meaning: "this project's webhook configuration is missing",
+    page: "troubleshooting.md#the-webhook-is-not-ready",
+  },
+  "ca-bundle-empty": {
+    meaning: "the API server has no CA to verify the webhook",
+    page: "troubleshooting.md#the-webhook-is-not-ready",
+  },
+  "webhook-not-running": {
+    meaning: "the webhook's Deployment does not exist",
+    page: "troubleshooting.md#the-webhook-is-not-ready",
+  },
+  "webhook-not-ready": {
+    meaning: "no replica of the webhook is ready",
+    page: "troubleshooting.md#the-webhook-is-not-ready",
+  },
+  "webhook-degraded": {
+    meaning: "replicas of the webhook are missing",
+    page: "troubleshooting.md#the-webhook-is-not-ready",
+  },
+  "provisioning-fails": {
+    meaning: "the webhook can't read or write something that agents need",
+    page: "troubleshooting.md#stellarpeerunprovisioned",
+  },
+  "policy-not-bound": {
+    meaning: "the injection policy has no binding",
+    page: "troubleshooting.md#stellarpeerparametermissing",
+  },
+  "policy-parameter-missing": {
+    meaning: "the injection policy's ConfigMap does not exist",
+    page: "troubleshooting.md#stellarpeerparametermissing",
+  },
+  "policy-type-warning": {
+    meaning: "the API server warns about the injection policy's expressions",
+    page: "troubleshooting.md#stellarpeerparametermissing",
+  },
+  "fence-missing": {
+    meaning: "the release lacks the admission policies that let only the leader write the list",
+    page: "troubleshooting.md#the-fence-is-missing",
+  },
+  "namespace-missing": {
+    meaning: "its namespace does not exist",
+    page: "troubleshooting.md#a-pod-has-no-agent",
+  },
+  "namespace-not-selected": {
+    meaning: "its namespace lacks a label that the webhook configuration requires",
+    page: "troubleshooting.md#a-pod-has-no-agent",
+  },
+  "pod-not-selected": {
+    meaning: "it lacks a label that the webhook configuration requires",
+    page: "troubleshooting.md#a-pod-has-no-agent",
+  },
+  "several-installations": {
+    meaning: "more than one release of the chart is in the cluster",
+    page: "troubleshooting.md#two-releases-side-by-side",
+  },
+  "created-before-label": {
+    meaning: "it is older than its namespace's label",
+    page: "troubleshooting.md#a-pod-has-no-agent",
+  },
+  "created-before-webhook": {
+    meaning: "it is older than the webhook's configuration or the injection policy",
+    page: "troubleshooting.md#a-pod-has-no-agent",
+  },
+  "webhook-was-away": {
+    meaning: "the webhook did not answer when it was created",
+    page: "troubleshooting.md#a-pod-has-no-agent",
+  },
+  "policy-was-inactive": {
+    meaning: "the injection policy was not in effect when it was created",
+    page: "troubleshooting.md#a-pod-has-no-agent",
+  },
+  "injection-ended": {
+    meaning: "it has an agent, but would not get one if recreated",
+    page: "troubleshooting.md#a-pod-has-no-agent",
+  },
+  "agent-outdated": {
+    meaning: "new pods get a different agent version, image or settings",
+    page: "upgrade.md",
+  },
+  "drop-peers-unset": {
+    meaning: "a pod of an earlier release drops no peer until it restarts",
+    page: "upgrade.md#pods-that-lack-drop_peers",
+  },
+  "agent-blocked": { meaning: "an agent of an earlier release ignores listed peers", page: "upgrade.md" },
+  "pod-ipv6-only": {
+    meaning: "it has no IPv4 address, so it can't be listed",
+    page: "troubleshooting.md#a-validator-is-not-listed",
+  },
+  "core-not-running": {
+    meaning: "a Core has crashed or can't start",
+    page: "troubleshooting.md#core-crashes",
+    isCause: true,
+    failure: "not running",
+  },
+  "core-not-answering": {
+    meaning: "a Core does not answer its agent",
+    page: "troubleshooting.md#core-does-not-answer",
+    isCause: true,
+    failure: "does not answer",
+  },
+  "passphrase-differs": {
+    meaning: "a Core has another network passphrase than its fellow validators",
+    page: "troubleshooting.md#a-core-has-another-passphrase",
+    isCause: true,
+    apart: "has another passphrase",
+  },
+  "validator-unreachable": {
+    meaning: "the other Cores can't connect to a validator",
+    page: "troubleshooting.md#a-validator-cant-be-reached",
+    isCause: true,
+    apart: "can't be reached",
+  },
+  "agent-not-running": {
+    meaning: "its agent is not running",
+    page: "troubleshooting.md#the-agent-does-not-run",
+  },
+  "agent-unreachable": {
+    meaning: "an agent's status can't be read",
+    page: "troubleshooting.md#an-agent-cant-be-asked",
+  },
+  "agent-status-invalid": {
+    meaning: "an agent's status does not match the schema, so its row may be incomplete",
+    page: "troubleshooting.md#an-agent-cant-be-asked",
+  },
+  "agent-cut-off": {
+    meaning: "an agent can't reach the API server",
+    page: "troubleshooting.md#the-agent-cant-reach-the-api",
+  },
+  "agent-differs": {
+    meaning: "an agent's validators differ from the published list",
+    page: "troubleshooting.md#an-agent-differs-from-the-list",
+  },
+  "mounted-list-differs": {
+    meaning: "a mounted list has differed for ten minutes from what its agent sees",
+    page: "troubleshooting.md#stellarpeerlistdiffers",
+  },
+  "core-not-healthy": { meaning: "a Core is not healthy", page: "troubleshooting.md#core-does-not-connect" },
+  "peers-unconnected": {
+    meaning: "a Core is not connected to all planned peers",
+    page: "troubleshooting.md#core-does-not-connect",
+  },
+  "outbound-slots-full": {
+    meaning: "a Core refuses a validator because its outbound slots are full",
+    page: "troubleshooting.md#outbound-slots-are-full",
+  },
+  "drop-did-not-help": {
+    meaning: "an agent dropped peers to make room, and the validator is still not connected",
+    page: "troubleshooting.md#a-drop-did-not-help",
+  },
+  "core-has-no-room": {
+    meaning: "a Core lacks its quorum and dials nobody, because validators hold its outbound slots",
+    page: "troubleshooting.md#core-cant-reach-an-outside-quorum",
+  },
+  "drop-undone": {
+    meaning: "ledgers stopped after a drop, so the agent connected the dropped peer again",
+    page: "troubleshooting.md#core-cant-reach-an-outside-quorum",
+  },
+  "quorum-through-siblings": {
+    meaning: "a Core hears its outside quorum only through listed validators",
+    page: "troubleshooting.md#core-cant-reach-an-outside-quorum",
+  },
+  "preferred-peers-only": {
+    meaning: "a Core accepts only peers that it prefers",
+    page: "troubleshooting.md#core-accepts-only-preferred-peers",
+  },
+  "peer-refuses": {
+    meaning: "a validator answers, but its Core refuses the connection",
+    page: "troubleshooting.md#the-other-core-refuses",
+  },
+  "dead-connection": {
+    meaning: "a dead connection to a validator's former pod keeps its new one out",
+    page: "troubleshooting.md#a-validator-returns-after-its-node-was-lost",
+  },
+  "quorum-at-risk": {
+    meaning: "one more failure would stop a Core",
+    page: "troubleshooting.md#stellarpeerquorumatrisk",
+  },
+  "drain-unsafe": {
+    meaning: "a node drain can take more validators than their network can spare",
+    page: "troubleshooting.md#a-node-drain-is-not-safe",
+  },
+  "drain-blocked": {
+    meaning: "a node drain would wait forever for a validator",
+    page: "troubleshooting.md#a-node-drain-is-not-safe",
+  },
+  "validators-concentrated": {
+    meaning: "a node or zone holds more validators than their network can spare",
+    page: "troubleshooting.md#a-node-drain-is-not-safe",
+  },
+  "readiness-not-probed": {
+    meaning: "a pod asks for readiness, but its agent can't be probed",
+    page: "troubleshooting.md#a-node-drain-is-not-safe",
+  },
+  "readiness-blocks-start": {
+    meaning: "with readiness, a StatefulSet can't start its validators from nothing",
+    page: "troubleshooting.md#a-node-drain-is-not-safe",
+  },
+  "peer-service-needs-ready": {
+    meaning: "a Service closes Core's peer port while the pod is unready",
+    page: "troubleshooting.md#a-node-drain-is-not-safe",
+  },
+  "not-visible": { meaning: "something can't be read", page: "troubleshooting.md#an-agent-cant-be-asked" },
+  "list-missing": {
+    meaning: "no list of validators is published",
+    page: "troubleshooting.md#the-list-is-not-updated",
+  },
+  "list-invalid": {
+    meaning: "the published list can't be used",
+    page: "troubleshooting.md#the-list-is-not-updated",
+  },
+  "list-edited": {
+    meaning: "the published list was modified after publication",
+    page: "troubleshooting.md#the-list-is-not-updated",
+  },
+  "leader-missing": { meaning: "no agent is elected", page: "troubleshooting.md#stellarpeernoleader" },
+  "leader-silent": {
+    meaning: "the elected agent has not renewed its Lease in time",
+    page: "troubleshooting.md#stellarpeernoleader",
+  },
+  "validator-not-listed": {
+    meaning: "a validator is not in the list",
+    page: "troubleshooting.md#a-validator-is-not-listed",
+    apart: "not in the list",
+  },
+  "validator-not-labeled": {
+    meaning: "a pod looks like Core, but is not labeled as a validator",
+    page: "troubleshooting.md#a-core-has-no-label",
+  },
+  "no-peers-planned": {
+    meaning: "a Core is given no peer, although its network has other validators",
+    page: "troubleshooting.md#stellarpeernopeers",
+    apart: "given no peers",
+  },
+  "node-id-shared": {
+    meaning: "several pods have one node id",
+    page: "troubleshooting.md#stellarpeernodeidshared",
+    apart: "shares its node id",
+  },
+  "peers-share-address": {
+    meaning: "a Core sees several peers at one address, as behind a mesh proxy",
+    page: "troubleshooting.md#stellarpeeraddressshared",
+    apart: "sees peers through a proxy",
+  },
+  "copy-missing": {
+    meaning: "a namespace has no copy of the list",
+    page: "troubleshooting.md#a-namespace-has-no-copy",
+  },
+  "copy-behind": {
+    meaning: "a namespace's copy of the list is out of sync",
+    page: "troubleshooting.md#a-namespace-has-no-copy",
+  },
+  "link-truncated": {
+    meaning: "a linked cluster has more validators than a link carries",
+    page: "troubleshooting.md#a-link-leaves-validators-out",
+  },
+  "link-failing": {
+    meaning: "the link to another cluster has a problem",
+    page: "troubleshooting.md#stellarpeerlinkstale",
+  },
+  "server-too-old": {
+    meaning: "the API server is older than the chart supports",
+    page: "troubleshooting.md#the-chart-cant-be-installed",
+  },
+  "install-forbidden": {
+    meaning: "you lack permission to create some chart resources",
+    page: "troubleshooting.md#the-chart-cant-be-installed",
+  },
+  "object-refused": {
+    meaning: "the API server refuses an object that the webhook or the provisioner creates",
+    page: "troubleshooting.md#the-chart-cant-be-installed",
+  },
+  "object-quota": {
+    meaning: "a quota has no room for an object that the webhook or the provisioner creates",
+    page: "troubleshooting.md#the-chart-cant-be-installed",
+  },
+  "installed-already": {
+    meaning: "a release of the chart is already installed",
+    page: "troubleshooting.md#two-releases-side-by-side",
+  },
+  "agent-refused": {
+    meaning: "the API server refuses a pod because of its agent",
+    page: "troubleshooting.md#a-pod-has-no-agent",
+  },
+  "pod-refused": {
+    meaning: "the API server refuses a pod even without an agent",
+    page: "troubleshooting.md#a-pod-has-no-agent",
+  },
+  "dry-run-skipped": {
+    meaning: "the API server could not be asked whether it admits a pod",
+    page: "troubleshooting.md#a-pod-has-no-agent",
+  },
+  "egress-limited": {
+    meaning: "a NetworkPolicy may keep agents from the API server",
+    page: "troubleshooting.md#the-agent-cant-reach-the-api",
+  },
+  "pod-not-injected": {
+    meaning: "a pod in an enabled namespace has no agent",
+    page: "troubleshooting.md#a-pod-has-no-agent",
+  },
+} satisfies Record<string, FindingKind>;
+
+export type FindingCode = keyof typeof kinds;
+
+/** Every finding that a command can report, including the webhook's skip reasons. Causes come before their effects. */
+export const findingCodes: Readonly<Record<FindingCode, FindingKind>> = kinds;

@@ -30,7 +30,7 @@ function renderKind(findings: readonly Finding[], unfolded: boolean): readonly s
       ]);
   const common = isFolded || actions.size === 1 ? advice(first.action) : [];
   return [
-    `${severity} ${code}: ${findingCodes[code]}`,
+    `${severity} ${code}: ${findingCodes[code].meaning}`,
     ...[...details, ...common, `learn more: ${learnMore(code)}`].map((line) => `  ${visibleLine(line)}`),
   ];
 }

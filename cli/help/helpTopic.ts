@@ -19,7 +19,7 @@ const codeWidth = Math.max(...Object.keys(findingCodes).map((code) => code.lengt
 
 /** What `help findings` prints. */
 export const findingList = `${Object.entries(findingCodes)
-  .map(([code, meaning]) => `${code.padEnd(codeWidth)}  ${meaning}`)
+  .map(([code, { meaning }]) => `${code.padEnd(codeWidth)}  ${meaning}`)
   .join("\n")}
 
 "help CODE" says how to fix one.
@@ -44,6 +44,6 @@ export function helpTopic(name: string, topics: HelpTopics): string | undefined 
   const prose = text?.split("\n").map(wrap).join("\n");
   if (!isFindingCode(key)) return prose && `${prose}\n`;
   const step = Object.hasOwn(nextSteps, key) ? nextSteps[key as SkipReason] : "";
-  const parts = [`${key}: ${findingCodes[key]}`, prose, step && `what to do: ${step}`];
+  const parts = [`${key}: ${findingCodes[key].meaning}`, prose, step && `what to do: ${step}`];
   return `${[...parts.filter(Boolean), `learn more: ${locationOf(key)}`].join("\n\n")}\n`;
 }

@@ -67,7 +67,7 @@ function renderPlaceholder({ isListKnown }: Fleet): Markup {
     : [
         "Validators: unknown",
         "You lack permission to read the list. Ask for this ClusterRole from the chart:",
-        "RELEASE-viewer",
+        "FULLNAME-viewer",
       ];
   return markup(
     "section",

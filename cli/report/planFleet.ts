@@ -25,7 +25,7 @@ function kindOf(
 ): FindingKind {
   return {
     severity: findings[0]?.severity ?? "note",
-    title: findingCodes[code],
+    title: findingCodes[code].meaning,
     page: learnMore(code),
     findings: findings.map(({ action, affects = [], detail, effects, pod = "" }) => {
       const validator = validators.get(pod);

@@ -2,7 +2,7 @@ import { publicNetwork } from "../../lib/contract/networks.ts";
 import { type Peer, podsOfNode } from "../../lib/contract/Peer.ts";
 import { seenItems } from "../cluster/observe.ts";
 import { isApart } from "../findings/Finding.ts";
-import type { FindingCode } from "../findings/findingCodes.ts";
+import { findingCodes } from "../findings/findingCodes.ts";
 import type { Link, Network, Validator, ValidatorState } from "../page/Fleet.ts";
 import { describeCore, describeNetworkName, describeQuorum } from "../status/plainWords.ts";
 import { type AgentReport, isClosing } from "../status/readAgentReport.ts";
@@ -114,21 +114,6 @@ function linksOf(
 
 const unknownNetwork = "network unknown";
 
-const apartLabels: Partial<Record<FindingCode, string>> = {
-  "validator-not-listed": "not in the list",
-  "no-peers-planned": "given no peers",
-  "node-id-shared": "shares its node id",
-  "peers-share-address": "sees peers through a proxy",
-  "passphrase-differs": "has another passphrase",
-  "validator-unreachable": "can't be reached",
-};
-
-const failureLabels: Partial<Record<FindingCode, string>> = {
-  "validator-missing": "has no pod",
-  "core-not-running": "not running",
-  "core-not-answering": "does not answer",
-};
-
 type Member = readonly [network: string, Subject];
 
 /** Listed validators with their agents, then the pods that are not in the list. */
@@ -142,11 +127,11 @@ function podMembers(
     findings
       .filter(isApart)
       .toReversed()
-      .map(({ code, pod = "" }) => [pod, apartLabels[code] ?? code]),
+      .map(({ code, pod = "" }) => [pod, findingCodes[code].apart]),
   );
   const failures = new Map(
     findings.flatMap(({ code, pod }) =>
-      failureLabels[code] && pod ? [[pod, failureLabels[code]] as const] : [],
+      findingCodes[code].failure && pod ? [[pod, findingCodes[code].failure] as const] : [],
     ),
   );
   const absent = new Set(findings.flatMap(({ code, pod }) => (code === "validator-not-listed" && pod) || []));

@@ -4,10 +4,10 @@ import type { CorePorts } from "../../lib/inject/corePorts.ts";
 import { mayShareNetwork } from "../../webhook/provision/survey/podHealth.ts";
 import { askCore, type CoreState, portAdvice } from "./askCore.ts";
 import { adminPort, correctedPorts, describeDown } from "./coreContainer.ts";
-import { isClosing } from "./CoreReport.ts";
+import { isClosing } from "../network/CoreReport.ts";
 import { observeOwner } from "./observeOwner.ts";
 import type { RolloutContext } from "./RolloutApi.ts";
-import { splitNetworks } from "./splitNetworks.ts";
+import { splitNetworks } from "../network/splitNetworks.ts";
 import { listValidators } from "./validatorPods.ts";
 
 export type { CoreState };

@@ -1,7 +1,7 @@
 import { Memo } from "../../lib/memo/Memo.ts";
 import { mayShareNetwork, mayVote } from "../../webhook/provision/survey/podHealth.ts";
-import { CoreNetwork } from "./CoreNetwork.ts";
-import { type CoreReport, isClosing } from "./CoreReport.ts";
+import { CoreNetwork } from "../network/CoreNetwork.ts";
+import { type CoreReport, isClosing } from "../network/CoreReport.ts";
 import type { Survey, Validator } from "./CoreSurvey.ts";
 
 function haveOneController(one: Validator, other: Validator): boolean {

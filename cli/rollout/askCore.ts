@@ -3,7 +3,7 @@ import { readFields } from "../../lib/contract/readFields.ts";
 import { ApiError } from "../../lib/kube/ApiError.ts";
 import type { PodPort } from "../cluster/ClusterClient.ts";
 import { causeOf } from "../cluster/PodAsker.ts";
-import { type CoreReport, isBooting, readCoreReport, reportPaths } from "./CoreReport.ts";
+import { type CoreReport, isBooting, readCoreReport, reportPaths } from "../network/CoreReport.ts";
 import type { RolloutContext } from "./RolloutApi.ts";
 
 /**

@@ -6,7 +6,7 @@ import { deployedSettings } from "../cluster/Installation.ts";
 import { agentOf, statusOf } from "../cluster/podContainers.ts";
 import { askAgent } from "./askAgent.ts";
 import { adminPort } from "./coreContainer.ts";
-import { reportPaths } from "./CoreReport.ts";
+import { reportPaths } from "../network/CoreReport.ts";
 import type { Survey } from "./CoreSurvey.ts";
 import type { UpgradeStep } from "./planRollout.ts";
 import type { RolloutContext } from "./RolloutApi.ts";

@@ -1,8 +1,8 @@
 import { Memo } from "../../lib/memo/Memo.ts";
 import { isInjected } from "../cluster/podContainers.ts";
-import { type CoreReport, isClosing } from "./CoreReport.ts";
+import { type CoreReport, isClosing } from "../network/CoreReport.ts";
 import type { Survey, Validator } from "./CoreSurvey.ts";
-import { decideSpareIn, type NamedCore, type SpareDecision } from "./decideSpare.ts";
+import { decideSpareIn, type NamedCore, type SpareDecision } from "../network/decideSpare.ts";
 import { Neighborhood } from "./Neighborhood.ts";
 
 /** `unknown`: a Core that matters can't be asked. */

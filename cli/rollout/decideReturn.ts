@@ -2,7 +2,7 @@ import { names } from "../../lib/contract/names.ts";
 import type { ClusterPod } from "../../lib/kube/KubeObject.ts";
 import { isReady } from "../../webhook/provision/survey/podHealth.ts";
 import { statusOf } from "../cluster/podContainers.ts";
-import { isClosing } from "./CoreReport.ts";
+import { isClosing } from "../network/CoreReport.ts";
 import type { CoreState, Survey, Validator } from "./CoreSurvey.ts";
 import { answering, describeState, neighborsOf } from "./decideRestart.ts";
 import { keysOf } from "../../lib/contract/QuorumSet.ts";

@@ -43,7 +43,7 @@ ready to paste into Core's configuration.
 
 This changes nothing. It queries agents through the API server, with your own permissions, or through
 port-forward where the server can't reach them. The chart's ClusterRole
-RELEASE-viewer grants all required permissions.
+FULLNAME-viewer grants all required permissions.
 
 To judge a node drain, it also lists PodDisruptionBudgets, Services, StatefulSets and nodes, if you may.
 

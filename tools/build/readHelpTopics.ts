@@ -1,7 +1,6 @@
 import { readFileSync } from "node:fs";
 import { posix } from "node:path";
 import { type FindingCode, findingCodes } from "../../cli/findings/findingCodes.ts";
-import { pageOf } from "../../cli/findings/findingPages.ts";
 import type { HelpTopics } from "../../cli/help/helpTopic.ts";
 import { type MarkdownSection, readMarkdown } from "../docs/readMarkdown.ts";
 
@@ -40,10 +39,11 @@ function textAbout(code: string, { rows, text }: MarkdownSection): string {
 export function readHelpTopics(read: ReadPage = (page) => readFileSync(`docs/${page}`, "utf8")): HelpTopics {
   const sectionsOf = (page: string): readonly MarkdownSection[] => readMarkdown(page, read(page)).sections;
   const findings = (Object.keys(findingCodes) as FindingCode[]).map((code) => {
-    const [page = "", anchor] = pageOf(code).split("#");
+    const [page = "", anchor] = findingCodes[code].page.split("#");
     const section = sectionsOf(page).find((one) => anchor === undefined || one.anchor === anchor);
     const text = section ? plainText(page, textAbout(code, section)) : "";
-    if (text === "") throw new Error(`the finding ${code} has no text: write docs/${pageOf(code)}`);
+    if (text === "")
+      throw new Error(`the finding ${code} has no text: write docs/${findingCodes[code].page}`);
     return [code, text] as const;
   });
   const sections = sectionsOf(runbook).map(

@@ -3,7 +3,7 @@ import { annotations } from "../../../lib/contract/names.ts";
 import { agentVariables } from "../../../lib/contract/settings/agentVariables.ts";
 import { agentVariable } from "../../cluster/podContainers.ts";
 import type { Finding } from "../../findings/Finding.ts";
-import type { FindingCode } from "../../findings/findingCodes.ts";
+import { findingCodes } from "../../findings/findingCodes.ts";
 import { countCores, listSome } from "../plainWords.ts";
 import { isRefused } from "../refusalFindings.ts";
 import type { StatusObservation } from "../StatusObservation.ts";
@@ -12,22 +12,14 @@ import { type Cores, type Lack, namespaceOf } from "./Cores.ts";
 import { quorumFinding, type QuorumRisk, quorumRisks } from "./quorumRisks.ts";
 import { stoppedNetworks } from "./stoppedNetworks.ts";
 
-/** The findings that say why a validator takes no part in its network. */
-const causeCodes: ReadonlySet<FindingCode> = new Set([
-  "validator-missing",
-  "pod-unschedulable",
-  "image-not-pulled",
-  "core-not-running",
-  "core-not-answering",
-  "passphrase-differs",
-  "validator-unreachable",
-]);
-
 /** Each pod's first cause. A Core that is booting, or that the agent can't use, has no better one than its health. */
 function causesIn(findings: readonly Finding[], { reports }: Cores): ReadonlyMap<string, Finding> {
   const isWaiting = ({ code, pod = "" }: Finding): boolean =>
     code === "core-not-healthy" && reports.get(pod)?.core.verdict === "waiting";
-  const causes = [...findings.filter(({ code }) => causeCodes.has(code)), ...findings.filter(isWaiting)];
+  const causes = [
+    ...findings.filter(({ code }) => findingCodes[code].isCause),
+    ...findings.filter(isWaiting),
+  ];
   return new Map(causes.toReversed().flatMap((cause) => (cause.pod ? [[cause.pod, cause] as const] : [])));
 }
 

@@ -3,7 +3,6 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { it } from "node:test";
 import { type FindingCode, findingCodes } from "../../../cli/findings/findingCodes.ts";
-import { pageOf } from "../../../cli/findings/findingPages.ts";
 import { skipReasons } from "../../../lib/inject/InjectionDecision.ts";
 
 it("troubleshooting has every code of the command line, where the link of its finding leads", async () => {
@@ -15,5 +14,8 @@ it("troubleshooting has every code of the command line, where the link of its fi
     return [...row.matchAll(/`([^`]+)`/g)].map(([, code = ""]) => [code, page]);
   });
   const own = Object.keys(findingCodes).filter((code) => !(code in skipReasons)) as FindingCode[];
-  assert.deepEqual(Object.fromEntries(listed), Object.fromEntries(own.map((code) => [code, pageOf(code)])));
+  assert.deepEqual(
+    Object.fromEntries(listed),
+    Object.fromEntries(own.map((code) => [code, findingCodes[code].page])),
+  );
 });

@@ -15,7 +15,7 @@ async function run(...args: readonly string[]) {
 
 describe("help", () => {
   it("says of every finding what it means, and has text from the documentation without its markup", () => {
-    for (const [code, meaning] of Object.entries(findingCodes)) {
+    for (const [code, { meaning }] of Object.entries(findingCodes)) {
       const [first, ...rest] = helpTopic(code, topics)?.split("\n\n") ?? [];
       assert.equal(first, `${code}: ${meaning}`);
       assert.ok(rest.length >= 2, code);

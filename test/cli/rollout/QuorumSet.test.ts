@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
 import * as fc from "fast-check";
-import type { CoreReport } from "../../../cli/rollout/CoreReport.ts";
-import { decideSpare } from "../../../cli/rollout/decideSpare.ts";
-import { Quorum } from "../../../cli/rollout/Quorum.ts";
+import type { CoreReport } from "../../../cli/network/CoreReport.ts";
+import { decideSpare } from "../../../cli/network/decideSpare.ts";
+import { Quorum } from "../../../cli/network/Quorum.ts";
 import { keysOf, largestQuorum, type QuorumSet, readQuorumSet } from "../../../lib/contract/QuorumSet.ts";
 
 const keys = ["a", "b", "c", "d", "e", "f"];

@@ -1,5 +1,5 @@
-import type { CoreReport } from "../../../cli/rollout/CoreReport.ts";
-import type { NamedCore } from "../../../cli/rollout/decideSpare.ts";
+import type { CoreReport } from "../../../cli/network/CoreReport.ts";
+import type { NamedCore } from "../../../cli/network/decideSpare.ts";
 import { keysOf, type QuorumSet } from "../../../lib/contract/QuorumSet.ts";
 
 export function of(threshold: number, ...members: readonly (string | QuorumSet)[]): QuorumSet {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { readCoreReport, reportPaths } from "../../../cli/rollout/CoreReport.ts";
-import { decideSpare, type NamedCore } from "../../../cli/rollout/decideSpare.ts";
+import { readCoreReport, reportPaths } from "../../../cli/network/CoreReport.ts";
+import { decideSpare, type NamedCore } from "../../../cli/network/decideSpare.ts";
 import recording from "./recordings/four-that-need-three.json" with { type: "json" };
 import { CoresInRollout } from "./CoresInRollout.ts";
 

@@ -1,5 +1,5 @@
 import { writeFile } from "node:fs/promises";
-import { reportPaths } from "../../../../../cli/rollout/CoreReport.ts";
+import { reportPaths } from "../../../../../cli/network/CoreReport.ts";
 import { rollout } from "../../../../../cli/rollout/rolloutCommand.ts";
 import { systemClock } from "../../../../../lib/runtime/Clock.ts";
 import { RecordedTerminal } from "../../../../../testkit/programs/RecordedTerminal.ts";

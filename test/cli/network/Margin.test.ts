@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
 import * as fc from "fast-check";
-import { Margin } from "../../../cli/drain/Margin.ts";
+import { Margin } from "../../../cli/network/Margin.ts";
 import { largestQuorum, type QuorumSet } from "../../../lib/contract/QuorumSet.ts";
 import { of } from "../rollout/quorumFixtures.ts";
 

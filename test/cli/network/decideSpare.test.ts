@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import * as fc from "fast-check";
-import { decideSpare } from "../../../cli/rollout/decideSpare.ts";
+import { decideSpare } from "../../../cli/network/decideSpare.ts";
 import { keysOf, largestQuorum } from "../../../lib/contract/QuorumSet.ts";
-import { coreOf, followedBy, of, sharing } from "./quorumFixtures.ts";
+import { coreOf, followedBy, of, sharing } from "../rollout/quorumFixtures.ts";
 
 /** Asks about the first of the Cores in the cluster. */
 function decide(inside: readonly string[], network: Parameters<typeof coreOf>[1], heardSince = 9) {

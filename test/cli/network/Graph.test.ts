@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
 import * as fc from "fast-check";
-import { Graph } from "../../../cli/rollout/Graph.ts";
+import { Graph } from "../../../cli/network/Graph.ts";
 
 it("two nodes stay connected without a third exactly if a search that avoids it finds a path", () => {
   const nodes = Array.from("abcdefg");
