@@ -43,9 +43,12 @@ const essentials: FieldTree = {
   status: { phase: true },
 };
 
+const runAs = { runAsUser: true, runAsGroup: true } as const;
+
 const container = {
   name: true,
   image: true,
+  securityContext: runAs,
   env: keepAgentVariables,
   ports: { name: true, containerPort: true, hostPort: true, protocol: true },
   resources: { requests: true, limits: true },
@@ -84,7 +87,9 @@ export const keptFields: KeptFields = {
         volumes: { name: true },
         restartPolicy: true,
         hostNetwork: true,
-        securityContext: { runAsUser: true },
+        hostPID: true,
+        shareProcessNamespace: true,
+        securityContext: runAs,
         resources: true,
         os: true,
         nodeSelector: true,

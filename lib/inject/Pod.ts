@@ -9,6 +9,11 @@ export interface PodResources {
   readonly limits?: Quantities;
 }
 
+export interface RunAs {
+  readonly runAsUser?: Nullable<number>;
+  readonly runAsGroup?: Nullable<number>;
+}
+
 export interface PodContainer {
   readonly name: string;
   readonly image?: Nullable<string>;
@@ -22,6 +27,7 @@ export interface PodContainer {
   >;
   readonly env?: Nullable<readonly { readonly name?: string; readonly value?: string | null }[]>;
   readonly resources?: Nullable<PodResources>;
+  readonly securityContext?: Nullable<RunAs>;
   /** `Always` makes an init container a sidecar. */
   readonly restartPolicy?: Nullable<string>;
 }
@@ -48,7 +54,9 @@ export interface Pod {
     readonly volumes?: Nullable<readonly { readonly name: string }[]>;
     readonly restartPolicy?: Nullable<string>;
     readonly hostNetwork?: Nullable<boolean>;
-    readonly securityContext?: Nullable<{ readonly runAsUser?: Nullable<number> }>;
+    readonly hostPID?: Nullable<boolean>;
+    readonly shareProcessNamespace?: Nullable<boolean>;
+    readonly securityContext?: Nullable<RunAs>;
     /** Pod-level resources (Kubernetes 1.34). */
     readonly resources?: Nullable<PodResources>;
     readonly os?: Nullable<{ readonly name?: unknown }>;

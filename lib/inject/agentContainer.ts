@@ -1,6 +1,7 @@
 import type { V1Container, V1EnvVar, V1Probe, V1SecurityContext } from "@kubernetes/client-node";
 import { names } from "../contract/names.ts";
 import { agentVariables } from "../contract/settings/agentVariables.ts";
+import { agentIdentity } from "./agentIdentity.ts";
 import type { AgentOptions } from "./agentOptions.ts";
 import type { InjectionSettings } from "./injectionSettings.ts";
 import { isValidator, type Pod } from "./Pod.ts";
@@ -75,9 +76,8 @@ function getsLivenessProbe(pod: Pod): boolean {
 }
 
 /**
- * Meets Pod Security `restricted` on the container itself, whatever the pod sets. The agent runs as the pod's user or,
- * without one, as the image's; it needs another only if the pod runs as root. This keeps a platform's user range, and
- * lets all containers share a user, so that the token can be readable for that user alone.
+ * Meets Pod Security `restricted` on the container itself, whatever the pod sets. If all containers share a user, the
+ * token can be readable for that user alone.
  */
 function agentSecurityContext(pod: Pod, runAsUser: number): V1SecurityContext {
   return {
@@ -85,7 +85,7 @@ function agentSecurityContext(pod: Pod, runAsUser: number): V1SecurityContext {
     capabilities: { drop: ["ALL"] },
     readOnlyRootFilesystem: true,
     runAsNonRoot: true,
-    ...(pod.spec.securityContext?.runAsUser === 0 ? { runAsUser } : {}),
+    ...agentIdentity(pod, runAsUser),
     ...(pod.metadata?.annotations?.[openshiftConstraint] === undefined
       ? { seccompProfile: { type: "RuntimeDefault" } }
       : {}),

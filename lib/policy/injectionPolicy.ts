@@ -1,9 +1,10 @@
 import { annotations, labels } from "../contract/names.ts";
+import { proxyNames } from "../inject/agentIdentity.ts";
 import type { AgentOptions } from "../inject/agentOptions.ts";
 import { buildPatch } from "../inject/buildPatch.ts";
 import type { JsonPatchOperation } from "../inject/InjectionDecision.ts";
 import type { InjectionSettings } from "../inject/injectionSettings.ts";
-import type { Pod } from "../inject/Pod.ts";
+import type { Pod, RunAs } from "../inject/Pod.ts";
 import { earlierImage, meshProxies } from "../inject/readiness.ts";
 import type { ContainerResources } from "../inject/resources/planResources.ts";
 import { annotated, isValidator } from "./annotationVariables.ts";
@@ -30,15 +31,41 @@ export interface InjectionPolicy {
 export const versionKey = "VERSION";
 
 /** A pod that has everything on which the agent's fields depend. */
-const samplePod: Pod = {
-  metadata: { labels: {}, annotations: {} },
-  spec: {
-    containers: [{ name: "core" }],
-    initContainers: [],
-    volumes: [],
-    securityContext: { runAsUser: 0 },
+function samplePod(runAsGroup: number): Pod {
+  return {
+    metadata: { labels: {}, annotations: {} },
+    spec: {
+      containers: [{ name: "core", securityContext: { runAsGroup } }],
+      initContainers: [],
+      volumes: [],
+      securityContext: { runAsUser: 0 },
+    },
+  };
+}
+
+function containerId(field: keyof RunAs): string {
+  const hasId = `c.?securityContext.?${field}.orValue(0) > 0`;
+  return `(size(variables.ownContainers) > 0 && variables.ownContainers.all(c, ${hasId}) ? string(variables.ownContainers[0].securityContext.${field}) : '')`;
+}
+
+/** The rules of `agentIdentity`. An id is empty if the agent names none. */
+const identityVariables: readonly PolicyVariable[] = [
+  {
+    name: "ownContainers",
+    expression: `object.spec.containers.filter(c, !(c.name in [${proxyNames.map(quote).join(", ")}]))`,
   },
-};
+  {
+    name: "agentUser",
+    expression:
+      "object.spec.?securityContext.?runAsUser.orValue(-1) == 0 ? string(variables.runAsUser) : " +
+      "object.spec.?securityContext.?runAsUser.hasValue() || object.spec.?shareProcessNamespace.orValue(false) || " +
+      `object.spec.?hostPID.orValue(false) ? '' : ${containerId("runAsUser")}`,
+  },
+  {
+    name: "agentGroup",
+    expression: `object.spec.?securityContext.?runAsGroup.orValue(0) > 0 ? '' : ${containerId("runAsGroup")}`,
+  },
+];
 
 const container = "Object.spec.containers";
 
@@ -57,7 +84,8 @@ const conditions: FieldConditions = {
   [`${container}.env[STATIC_PEERS]`]: "variables.staticPeers != ''",
   [`${container}.env[STATIC_PEERS_FROM_CHART]`]: "variables.staticPeers != ''",
   [`${container}.resources`]: "size(variables.agentRequests) + size(variables.agentLimits) > 0",
-  [`${container}.securityContext.runAsUser`]: "object.spec.?securityContext.?runAsUser.orValue(-1) == 0",
+  [`${container}.securityContext.runAsUser`]: "variables.agentUser != ''",
+  [`${container}.securityContext.runAsGroup`]: "variables.agentGroup != ''",
   // OpenShift chooses one later, and some of its constraints refuse any other. Its namespaces have this annotation.
   [`${container}.securityContext.seccompProfile`]:
     "!('openshift.io/sa.scc.uid-range' in namespaceObject.metadata.?annotations.orValue({}))",
@@ -68,21 +96,27 @@ const conditions: FieldConditions = {
 
 /** The webhook's own patch of the sample pod, with placeholders for the settings. */
 function samplePatch(template: CelTemplate): readonly JsonPatchOperation[] {
-  const numbers = new Set(["coreHttpPort", "corePeerPort", "healthPort", "runAsUser"]);
+  const numbers = new Set(["coreHttpPort", "corePeerPort", "healthPort"]);
   const placeholders = Object.keys(policySettings).map((name) => {
     const expression = `variables.${name}`;
     return [name, numbers.has(name) ? template.number(expression) : template.text(expression)] as const;
   });
   const version = template.text(`params.?data[?${quote(versionKey)}].orValue('unknown')`);
+  const runAsUser = template.number("variables.agentUser");
+  const pod = samplePod(template.number("variables.agentGroup"));
   // The cast is safe: the patch only writes the settings out, so it accepts a placeholder for any of them.
   const candidate = template.text("variables.candidate");
-  const settings = { ...Object.fromEntries(placeholders), candidate, version } as unknown as AgentOptions &
-    InjectionSettings;
+  const settings = {
+    ...Object.fromEntries(placeholders),
+    candidate,
+    runAsUser,
+    version,
+  } as unknown as AgentOptions & InjectionSettings;
   const resources = {
     requests: template.text("variables.agentRequests"),
     limits: template.text("variables.agentLimits"),
   };
-  return buildPatch(samplePod, "native", settings, settings, resources as unknown as ContainerResources);
+  return buildPatch(pod, "native", settings, settings, resources as unknown as ContainerResources);
 }
 
 const operation = (path: string, value: string): string =>
@@ -126,7 +160,7 @@ export function injectionPolicy(): InjectionPolicy {
         expression: "!object.metadata.?annotations[?'kubernetes.io/config.mirror'].hasValue()",
       },
     ],
-    variables: decisionVariables(),
+    variables: [...decisionVariables(), ...identityVariables],
     mutations: [
       {
         patchType: "JSONPatch",

@@ -326,6 +326,18 @@ variables:
   - name: isNative
     expression: "variables.sidecarMode == 'auto' ? object.spec.?restartPolicy.orValue('Always') != 'Always' :
       variables.sidecarMode == 'native'"
+  - name: ownContainers
+    expression: object.spec.containers.filter(c, !(c.name in ['istio-proxy', 'linkerd-proxy', 'kuma-sidecar', 'consul-dataplane']))
+  - name: agentUser
+    expression: "object.spec.?securityContext.?runAsUser.orValue(-1) == 0 ? string(variables.runAsUser) :
+      object.spec.?securityContext.?runAsUser.hasValue() || object.spec.?shareProcessNamespace.orValue(false) ||
+      object.spec.?hostPID.orValue(false) ? '' : (size(variables.ownContainers) > 0 && variables.ownContainers.all(c,
+      c.?securityContext.?runAsUser.orValue(0) > 0) ? string(variables.ownContainers[0].securityContext.runAsUser) :
+      '')"
+  - name: agentGroup
+    expression: "object.spec.?securityContext.?runAsGroup.orValue(0) > 0 ? '' : (size(variables.ownContainers) > 0 &&
+      variables.ownContainers.all(c, c.?securityContext.?runAsGroup.orValue(0) > 0) ?
+      string(variables.ownContainers[0].securityContext.runAsGroup) : '')"
 {{- end -}}
 {{- define "spd.injectionMutations" -}}
 mutations:
@@ -401,8 +413,9 @@ mutations:
         '/core/healthz', port: int(variables.healthPort)}, periodSeconds: 3, timeoutSeconds: 5, failureThreshold: 2}) :
         optional.none(), securityContext: Object.spec.containers.securityContext{allowPrivilegeEscalation: false,
         capabilities: Object.spec.containers.securityContext.capabilities{drop: ['ALL']}, readOnlyRootFilesystem: true,
-        runAsNonRoot: true, ?runAsUser: object.spec.?securityContext.?runAsUser.orValue(-1) == 0 ?
-        optional.of(int(variables.runAsUser)) : optional.none(), ?seccompProfile: !('openshift.io/sa.scc.uid-range' in
+        runAsNonRoot: true, ?runAsUser: variables.agentUser != '' ? optional.of(int(variables.agentUser)) :
+        optional.none(), ?runAsGroup: variables.agentGroup != '' ? optional.of(int(variables.agentGroup)) :
+        optional.none(), ?seccompProfile: !('openshift.io/sa.scc.uid-range' in
         namespaceObject.metadata.?annotations.orValue({})) ?
         optional.of(Object.spec.containers.securityContext.seccompProfile{type: 'RuntimeDefault'}) : optional.none()},
         terminationMessagePolicy: 'FallbackToLogsOnError', volumeMounts: [Object.spec.containers.volumeMounts{name:

@@ -4,6 +4,7 @@ import { planInjection } from "../../../lib/inject/planInjection.ts";
 import { useControlPlane } from "../../../testkit/api/control-plane/useControlPlane.ts";
 import { goldenCases } from "../inject/goldenCases.ts";
 import { injectionContext } from "../../../testkit/fixtures/injectionContext.ts";
+import { agentIds, identityCases } from "../inject/identityCases.ts";
 import { patchPod } from "../inject/patchPod.ts";
 import { comparablePod } from "./comparablePod.ts";
 import { PolicyNamespaces } from "./PolicyNamespaces.ts";
@@ -19,6 +20,13 @@ describe("the policy on the real API server", { skip: control.skip }, () => {
     await namespaces.install(injectionContext().settings);
   });
   after(async () => namespaces.uninstall());
+
+  it("gives the agent the user and the group that the webhook gives", async () => {
+    const { settings, namespace: enabled } = injectionContext();
+    const namespace = await namespaces.create("ids", settings, enabled.labels);
+    for (const { title, pod, wanted } of identityCases)
+      assert.deepEqual(agentIds((await namespaces.post(namespace, pod)).pod), wanted, title);
+  });
 
   for (const { name, pod, context } of goldenCases()) {
     // Kubernetes's own namespaces can't be labeled here; the chart's selector leaves them out.
