@@ -7,6 +7,8 @@ import { countedBy, type ResourceQuota } from "../../lib/inject/resources/Resour
 export interface QuotaShare {
   readonly namespace: string;
   readonly pod: unknown;
+  /** The pod with the agent of an earlier injection. If the usage includes that agent, its share becomes free. */
+  readonly earlier?: unknown;
   /** The desired number of pods. */
   readonly replicas: number;
   /** The quotas' usage already includes these pods. */
@@ -28,6 +30,8 @@ export class QuotaShares {
     this.#limits = limits;
     for (const share of shares)
       if (!share.counted) this.#count(share, this.#demandOf(share, share.pod), undefined);
+      else if (share.earlier)
+        this.#count(share, this.#demandOf(share, share.pod), this.#demandOf(share, share.earlier));
   }
 
   /** The namespace's limits for one of these pods, assuming that all other pods exist. */

@@ -39,10 +39,12 @@ Rollouts, OpenShift DeploymentConfigs and OpenKruise workloads, also within List
 are written to standard output; those without a pod to inject are unchanged. Standard error shows whether each pod was
 injected or why not, and lists objects of other kinds that have a pod template.
 
+A pod that was injected before is treated like its original, so give every --set again.
+
 A namespace counts as enabled, unless the same file defines it with other labels. The agent's resources follow the
 LimitRanges and ResourceQuotas in the file; if the agent does not fit, the pod is not injected.
 
-  -f, --filename FILE         The manifests; - is standard input.
+  -f, --filename FILE         The manifests: a file, a directory, or - for standard input.
       --image IMAGE           The agent's image.
       --from-cluster          Also respect the cluster's LimitRanges and ResourceQuotas.
 ${clusterHelp}

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import { readFields } from "../../lib/contract/readFields.ts";
 import { type InjectionDecision, skipReasons } from "../../lib/inject/InjectionDecision.ts";
 import type { InjectionSettings } from "../../lib/inject/injectionSettings.ts";
@@ -5,10 +6,11 @@ import { planInjection } from "../../lib/inject/planInjection.ts";
 import { wantsAgent } from "../../lib/inject/Pod.ts";
 import type { NamespaceLimits } from "../../lib/inject/resources/findObstacles.ts";
 import { CommandError } from "../command/CommandError.ts";
-import { editDocument, readAddition } from "../manifest/editDocument.ts";
+import { addToValue, editDocument, readAddition, replaceValue } from "../manifest/editDocument.ts";
 import { describeUnknownTemplate, findPodTemplates, type PodTemplate } from "../manifest/findPodTemplates.ts";
 import { type ManifestPart, flattenLists, parseManifests } from "../manifest/parseManifests.ts";
 import { readNamespaces } from "../manifest/readNamespaces.ts";
+import { inEarlierOrder, wasInjected, withoutAgent } from "./earlierAgent.ts";
 import { QuotaShares } from "./QuotaShares.ts";
 import { type ClusterLimits, readLimits } from "./readLimits.ts";
 
@@ -20,13 +22,16 @@ export interface InjectionReport {
   readonly decision: InjectionDecision;
   /** Its labels ask for an agent, and it neither has nor gets one. */
   readonly isMissed: boolean;
+  /** It was injected before. The decision is about the pod without that agent. */
+  readonly hadAgent: boolean;
 }
 
 const modes = { container: "an ordinary container", native: "a native sidecar" } as const;
 
-function outcome({ decision }: InjectionReport): string {
-  if (decision.action === "inject") return `injected, as ${modes[decision.mode]}`;
-  const verdict = decision.action === "reject" ? "the webhook would deny it" : "not injected";
+function outcome({ decision, hadAgent }: InjectionReport): string {
+  if (decision.action === "inject") return `injected${hadAgent ? " again" : ""}, as ${modes[decision.mode]}`;
+  const skipped = hadAgent ? "agent removed" : "not injected";
+  const verdict = decision.action === "reject" ? "the webhook would deny it" : skipped;
   return `${verdict}: ${decision.reason}: ${skipReasons[decision.reason]} (${decision.detail})`;
 }
 
@@ -81,6 +86,8 @@ interface PlannedTemplate {
   /** Namespace of the object that contains the template. */
   readonly namespace: string;
   readonly decision: InjectionDecision;
+  /** The pod to write. */
+  readonly wanted: unknown;
 }
 
 interface NamespaceFacts {
@@ -89,14 +96,12 @@ interface NamespaceFacts {
   readonly limits: ReadonlyMap<string, NamespaceLimits>;
 }
 
-/** The pod with the agent's container added, which is the only part of the patch that quotas count. */
-function withAgent(pod: unknown, decision: InjectionDecision): unknown {
+function applyDecision(pod: unknown, decision: InjectionDecision): unknown {
   if (decision.action !== "inject") return pod;
-  const container = decision.patch.find(({ path }) => /^\/spec\/(initC|c)ontainers/.test(path));
-  const added = (Array.isArray(container?.value) ? container.value : [container?.value]) as unknown[];
-  const { spec, ...rest } = pod as { spec: Record<string, unknown[] | null> };
-  const field = decision.mode === "native" ? "initContainers" : "containers";
-  return { ...rest, spec: { ...spec, [field]: [...(spec[field] ?? []), ...added] } };
+  return addToValue(
+    pod,
+    decision.patch.map((operation) => readAddition([], operation)),
+  );
 }
 
 /**
@@ -109,27 +114,33 @@ function planTemplates(
   options: ManifestInjection,
 ): readonly PlannedTemplate[] {
   const { settings, serverMinor: minor, existing } = options;
-  const shares = templates.map(({ pod, kind, name, namespace = options.namespace, replicas }) => ({
-    pod,
-    namespace,
-    replicas,
-    counted: existing?.has(`${kind} ${namespace}/${name}`) ?? false,
-  }));
+  const shares = templates.map((template) => {
+    const { pod, kind, name, namespace = options.namespace, replicas } = template;
+    const earlier = wasInjected(pod) ? pod : undefined;
+    return {
+      template,
+      pod: earlier ? withoutAgent(pod) : pod,
+      earlier,
+      namespace,
+      replicas,
+      counted: existing?.has(`${kind} ${namespace}/${name}`) ?? false,
+    };
+  });
   const quotas = new QuotaShares(limits, shares, minor);
-  return templates.map((template, index) => {
-    const share = shares[index];
-    const { namespace = options.namespace, pod, claims } = template;
+  return shares.map((share) => {
+    const { template, namespace, pod, earlier } = share;
     const own = labels.get(namespace);
-    const left = share && quotas.limitsFor(share);
+    const left = quotas.limitsFor(share);
     const decision = planInjection(pod, {
       settings,
       server: { minor },
       namespace: own === undefined ? { name: namespace } : { name: namespace, labels: own },
-      claims,
+      claims: template.claims,
       ...(left ? { limits: left } : {}),
     });
-    if (share && decision.action === "inject") quotas.grant(share, withAgent(pod, decision));
-    return { template, namespace, decision };
+    const wanted = applyDecision(pod, decision);
+    if (decision.action === "inject") quotas.grant(share, wanted);
+    return { template, namespace, decision, wanted: earlier ? inEarlierOrder(wanted, earlier) : wanted };
   });
 }
 
@@ -144,13 +155,13 @@ function isMissed({ template, decision }: PlannedTemplate): boolean {
 }
 
 function injectPart(part: ManifestPart, planned: readonly PlannedTemplate[], source: string): string {
-  const additions = planned.flatMap(({ template, decision }) =>
-    decision.action === "inject"
-      ? decision.patch.map((operation) => readAddition(template.path, operation))
-      : [],
+  const changed = planned.filter(({ template, wanted }) => !isDeepStrictEqual(template.pod, wanted));
+  if (changed.length === 0 || part.document === undefined) return part.source;
+  const value = changed.reduce(
+    (whole, { template, wanted }) => replaceValue(whole, template.path, wanted),
+    part.document.value,
   );
-  if (additions.length === 0 || part.document === undefined) return part.source;
-  const text = editDocument(part.source, part.document, additions);
+  const text = editDocument(part.source, part.document, value);
   if (text !== undefined) return text;
   throw new CommandError(
     `${source}, line ${part.line}: the agent can't be added to this document without other changes; write it without anchors, tags and keys that begin with "?"`,
@@ -161,7 +172,8 @@ function injectPart(part: ManifestPart, planned: readonly PlannedTemplate[], sou
  * Adds the agent to the pods in a YAML or JSON stream, following the webhook's rules. A namespace counts as enabled
  * unless the stream defines it with other labels. LimitRanges and quotas in the stream apply. Documents without a pod
  * to inject are preserved byte for byte. Other documents only gain text, except that a null may be replaced or an alias
- * expanded. @throws CommandError if the stream can't be parsed or a document can't be edited.
+ * expanded, and that an earlier injection is replaced.
+ * @throws CommandError if the stream can't be parsed or a document can't be edited.
  */
 export function injectManifests(text: string, options: ManifestInjection): InjectedManifests {
   const { source, namespace } = options;
@@ -186,8 +198,15 @@ export function injectManifests(text: string, options: ManifestInjection): Injec
   return {
     text: texts.join(""),
     reports: planned.map((one) => {
-      const { kind, name } = one.template;
-      return { kind, name, namespace: one.namespace, decision: one.decision, isMissed: isMissed(one) };
+      const { kind, name, pod } = one.template;
+      return {
+        kind,
+        name,
+        namespace: one.namespace,
+        decision: one.decision,
+        isMissed: isMissed(one),
+        hadAgent: wasInjected(pod),
+      };
     }),
     remarks: found.flatMap(({ unknown }) => unknown.map((one) => describeUnknownTemplate(one, namespace))),
   };

@@ -30,6 +30,14 @@ export function addToValue(value: unknown, additions: readonly Addition[]): unkn
   return copy;
 }
 
+/** Returns the plain data with another value at `path`. */
+export function replaceValue(value: unknown, path: Addition["target"], replacement: unknown): unknown {
+  const [key, ...rest] = path;
+  if (key === undefined) return replacement;
+  const inner = replaceValue(child(value, key), rest, replacement);
+  return Array.isArray(value) ? value.with(Number(key), inner) : { ...readRecord(value), [key]: inner };
+}
+
 function unescape(part: string): string {
   return part.replaceAll("~1", "/").replaceAll("~0", "~");
 }
@@ -52,15 +60,14 @@ function parsesTo(text: string, format: ManifestDocument["format"], wanted: unkn
 }
 
 /**
- * Inserts the additions into a document's text, then parses the result to verify it. Returns undefined if insertions
- * can't produce exactly the wanted value.
+ * Edits a document's text to have the wanted value, then parses the result to verify it. Returns undefined if
+ * edits can't produce exactly that value.
  */
 export function editDocument(
   source: string,
   { tree, value, format }: ManifestDocument,
-  additions: readonly Addition[],
+  wanted: unknown,
 ): string | undefined {
-  const wanted = addToValue(value, additions);
   const lineEnd = /\r?\n/.exec(source)?.[0] ?? "\n";
   const edits = planEdits(source, tree, { old: value, wanted, lineEnd });
   if (!edits) return undefined;

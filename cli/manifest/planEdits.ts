@@ -5,7 +5,6 @@ import {
   isCollection,
   isMap,
   isNode,
-  isPair,
   isScalar,
   isSeq,
   type Node,
@@ -13,18 +12,12 @@ import {
   type YAMLMap,
   type YAMLSeq,
 } from "yaml";
-import { readRecord } from "../../lib/contract/readFields.ts";
-import { endOfBlock, indentsLists, nextLine, writeBlock } from "./yamlBlock.ts";
+import { type Fields, readRecord } from "../../lib/contract/readFields.ts";
+import { editItems, type ItemChanges, type NewItem, type Splice } from "./editItems.ts";
+import { columnAt, indentsLists, isPlain, nextLine, writeBlock } from "./yamlBlock.ts";
 import { plainValue } from "./yamlOptions.ts";
 
-/** An edit at one offset of a text. */
-interface TextEdit {
-  readonly at: number;
-  /** Number of characters removed, when a null is replaced or an alias is expanded. */
-  readonly removed: number;
-  readonly text: string;
-  /** The text consists of whole lines, so it must start on a new line. */
-  readonly lines: boolean;
+interface TextEdit extends Splice {
   /** Nesting depth in the document. Among edits at the same offset, the deepest comes first. */
   readonly depth: number;
 }
@@ -33,7 +26,7 @@ export function applyEdits(source: string, edits: readonly TextEdit[], lineEnd: 
   const ordered = edits.toSorted((a, b) => a.at - b.at || b.depth - a.depth);
   let result = "";
   let from = 0;
-  for (const { at, removed, text, lines } of ordered) {
+  for (const { at, removed = 0, text, lines } of ordered) {
     result += source.slice(from, at);
     if (lines && result !== "" && !result.endsWith("\n")) result += lineEnd;
     result += text;
@@ -42,12 +35,12 @@ export function applyEdits(source: string, edits: readonly TextEdit[], lineEnd: 
   return result + source.slice(from);
 }
 
-type Entry = readonly [key: string | undefined, value: unknown];
-
 /** The current and the wanted value of a node. */
 interface Change {
   readonly old: unknown;
   readonly wanted: unknown;
+  /** The node is inside `{…}` or `[…]`. */
+  readonly inFlow?: boolean | undefined;
   readonly depth: number;
 }
 
@@ -68,9 +61,31 @@ function isNull(node: unknown): boolean {
   return node === null || node === undefined || (isScalar(node) && node.value === null);
 }
 
+/** The first item from `from` on that has the value's name, or like the value has none; otherwise -1. */
+function indexByName(items: readonly unknown[], value: unknown, from: number): number {
+  const name = readRecord(value)?.["name"];
+  for (let index = from; index < items.length; index += 1)
+    if (isDeepStrictEqual(readRecord(items[index])?.["name"], name)) return index;
+  return -1;
+}
+
+/** `keys` are those that the text has. A new key goes where `after` has it; one that overrides a merge goes last. */
+function compareKeys(keys: readonly (string | undefined)[], before: Fields, after: Fields): ItemChanges {
+  const written = new Set(keys);
+  const added = Object.keys(after).flatMap((key, index, all) => {
+    if (written.has(key) || isDeepStrictEqual(before[key], after[key])) return [];
+    const next = key in before ? undefined : all.slice(index).find((later) => written.has(later));
+    return [{ before: next === undefined ? keys.length : keys.indexOf(next), key, value: after[key] }];
+  });
+  const removed = keys.flatMap((key, index) =>
+    key !== undefined && key in before && !(key in after) ? [index] : [],
+  );
+  return { added, removed: new Set(removed) };
+}
+
 /**
- * Plans the edits to a document's text. It appends entries, replaces nulls and strings, and expands an alias whose
- * value no longer matches its anchor. Everything else is preserved byte for byte.
+ * Plans the edits to a document's text. It adds and removes entries, replaces scalars, and expands an alias whose value
+ * no longer matches its anchor. Everything else is preserved byte for byte.
  */
 class EditPlan {
   readonly edits: TextEdit[] = [];
@@ -107,35 +122,49 @@ class EditPlan {
     if (!isDeepStrictEqual(old, wanted)) this.complete = false;
   }
 
-  #visitList(node: YAMLSeq, { old, wanted, depth }: Change): void {
-    const [before, after] = [old, wanted] as readonly (readonly unknown[])[];
-    if (!Array.isArray(before) || !Array.isArray(after)) return this.#expectSame({ old, wanted, depth });
-    for (const [index, item] of node.items.entries())
-      this.visit(item, { old: before[index], wanted: after[index], depth: depth + 1 });
-    const entries = after.slice(before.length).map((value): Entry => [undefined, value]);
-    return this.#grow(node, entries, depth);
+  /** Matches items in their order, by name if they have one. */
+  #visitList(node: YAMLSeq, change: Change): void {
+    const { old, wanted, depth } = change;
+    if (!Array.isArray(old) || !Array.isArray(wanted)) return this.#expectSame(change);
+    const added: NewItem[] = [];
+    const removed = new Set(node.items.keys());
+    let next = 0;
+    for (const value of wanted as unknown[]) {
+      const index = indexByName(old, value, next);
+      if (index < 0) added.push({ before: next, value });
+      else {
+        this.visit(node.items[index], {
+          old: old[index],
+          wanted: value,
+          depth: depth + 1,
+          inFlow: node.flow,
+        });
+        removed.delete(index);
+        next = index + 1;
+      }
+    }
+    return this.#editItems(node, { added, removed }, depth);
   }
 
   #visitMap(node: YAMLMap, change: Change): void {
     const [before, after] = [readRecord(change.old), readRecord(change.wanted)];
     if (!before || !after) return this.#expectSame(change);
-    const pairs = new Map<string, Pair>();
-    for (const pair of node.items) if (!isMerge(pair)) pairs.set(keyOf(pair), pair);
-    for (const pair of node.items) {
-      const key = keyOf(pair);
-      const last = pairs.get(key) === pair;
+    const keys = node.items.map((pair) => (isMerge(pair) ? undefined : keyOf(pair)));
+    const { added, removed } = compareKeys(keys, before, after);
+    const onlyGrows = removed.size === 0 && added.every((item) => item.before === keys.length);
+    // In flow style, an agent was written as compact JSON, and stays so.
+    if (!onlyGrows && this.#source.startsWith(JSON.stringify(before), node.range?.[0]))
+      return this.#replace(node, change);
+    const pairs = new Map(keys.map((key, index) => [key, index]));
+    for (const [index, pair] of node.items.entries()) {
+      if (removed.has(index)) continue;
+      const key = keys[index];
+      const last = key !== undefined && pairs.get(key) === index;
       const old = last ? before[key] : this.#read(pair.value);
       const wanted = last ? after[key] : old;
-      this.#visitPair(node, pair, { old, wanted, depth: change.depth + 1 });
+      this.#visitPair(node, pair, { old, wanted, depth: change.depth + 1, inFlow: node.flow });
     }
-    const added = Object.keys(after).filter(
-      (key) => !pairs.has(key) && !isDeepStrictEqual(before[key], after[key]),
-    );
-    return this.#grow(
-      node,
-      added.map((key): Entry => [key, after[key]]),
-      change.depth,
-    );
+    return this.#editItems(node, { added, removed }, change.depth);
   }
 
   #read(node: unknown): unknown {
@@ -168,59 +197,33 @@ class EditPlan {
     if (!keyRange) return this.#giveUp();
     const [start, end] = (isNode(value) ? value.range : undefined) ?? [keyRange[1], keyRange[1]];
     if (end > start) this.#push({ at: start, removed: end - start, text: "", depth });
-    const column = this.#column(keyRange[0]) + (Array.isArray(wanted) && !this.#indentSeq ? 0 : 2);
+    const column = columnAt(this.#source, keyRange[0]) + (Array.isArray(wanted) && !this.#indentSeq ? 0 : 2);
     const at = nextLine(this.#source, end > start ? end : keyRange[1]);
     return this.#push({ at, text: this.#write(wanted, column), lines: true, depth });
   }
 
-  #replace(node: Node, { wanted, depth }: Change): void {
+  #replace(node: Node, { wanted, depth, inFlow }: Change): void {
     if (!node.range) return this.#giveUp();
     const [at, end] = node.range;
     const lineEnd = this.#source[end - 1] === "\n" ? this.#lineEnd : "";
-    return this.#push({ at, removed: end - at, text: JSON.stringify(wanted) + lineEnd, depth });
+    const text = !inFlow && isPlain(wanted) ? wanted : JSON.stringify(wanted);
+    return this.#push({ at, removed: end - at, text: text + lineEnd, depth });
   }
 
-  #grow(node: YAMLMap | YAMLSeq, entries: readonly Entry[], depth: number): void {
-    if (entries.length === 0) return undefined;
-    return node.flow === true ? this.#growFlow(node, entries, depth) : this.#growBlock(node, entries, depth);
-  }
-
-  /** Appends entries to `{…}` or `[…]` as JSON, which is also valid YAML. */
-  #growFlow(node: YAMLMap | YAMLSeq, entries: readonly Entry[], depth: number): void {
-    const texts = entries.map(([key, value]) =>
-      key === undefined ? JSON.stringify(value) : `${JSON.stringify(key)}: ${JSON.stringify(value)}`,
-    );
-    const last = rangeOf(node.items.at(-1));
-    if (!last && node.items.length === 0 && node.range)
-      return this.#push({ at: node.range[0] + 1, text: texts.join(", "), depth });
-    if (!last) return this.#giveUp();
-    const lineStart = this.#source.lastIndexOf("\n", last.start - 1) + 1;
-    const before = this.#source.slice(lineStart, last.start);
-    const ownLine = lineStart > (node.range?.[0] ?? 0) && before.trim() === "";
-    const lead = ownLine ? `,${this.#lineEnd}${before}` : ", ";
-    return this.#push({ at: last.end, text: texts.map((text) => lead + text).join(""), depth });
-  }
-
-  #growBlock(node: YAMLMap | YAMLSeq, entries: readonly Entry[], depth: number): void {
-    const [first] = node.items;
-    const start = isPair(first) ? rangeOf(first)?.start : node.range?.[0];
-    const column = start === undefined ? 0 : this.#column(start);
-    const at = endOfBlock(this.#source, node, column);
-    if (start === undefined || at === undefined) return this.#giveUp();
-    const value = isMap(node) ? Object.fromEntries(entries) : entries.map(([, one]) => one);
-    return this.#push({ at, text: this.#write(value, column), lines: true, depth });
+  #editItems(node: YAMLMap | YAMLSeq, changes: ItemChanges, depth: number): void {
+    if (changes.added.length === 0 && changes.removed.size === 0) return;
+    const layout = { source: this.#source, indentSeq: this.#indentSeq, lineEnd: this.#lineEnd };
+    const splices = editItems(node, changes, layout);
+    if (splices) this.edits.push(...splices.map((splice) => ({ ...splice, depth })));
+    else this.#giveUp();
   }
 
   #write(value: unknown, column: number): string {
     return writeBlock(value, { column, indentSeq: this.#indentSeq, lineEnd: this.#lineEnd });
   }
 
-  #column(offset: number): number {
-    return offset - (this.#source.lastIndexOf("\n", offset - 1) + 1);
-  }
-
-  #push(edit: Pick<TextEdit, "at" | "text" | "depth"> & Partial<TextEdit>): void {
-    this.edits.push({ removed: 0, lines: false, ...edit });
+  #push(edit: TextEdit): void {
+    this.edits.push(edit);
   }
 
   #giveUp(): void {
@@ -228,15 +231,8 @@ class EditPlan {
   }
 }
 
-/** The range of a list or map item. A pair spans its key and its value. */
-function rangeOf(item: unknown): { readonly start: number; readonly end: number } | undefined {
-  const [from, to]: readonly unknown[] = isPair(item) ? [item.key, item.value ?? item.key] : [item, item];
-  if (!isNode(from) || !isNode(to) || !from.range || !to.range) return undefined;
-  return { start: from.range[0], end: Math.max(from.range[1], to.range[1]) };
-}
-
 /**
- * The edits that give a document the wanted value; undefined if insertions can't do that. The caller must parse the
+ * The edits that give a document the wanted value; undefined if edits can't do that. The caller must parse the
  * edited text to verify it.
  */
 export function planEdits(

@@ -1,3 +1,5 @@
+import { findComments } from "./yamlBlock.ts";
+
 /**
  * Finds the end of the JSON object that begins at `from`, ignoring whitespace. Undefined if there is no object or it is
  * not closed. Does not validate the content.
@@ -60,6 +62,21 @@ function refuseByteOrderMarks(text: string): void {
     throw new ManifestError(
       lineAt(text, at.index + 1),
       "a byte-order mark in the middle of the input hides the next document from kubectl; remove it",
+    );
+}
+
+/** CR, NEL, LS or PS before content. They end a line for kubectl (is_break in go-yaml), but not for our parser. */
+const otherLineEnd = /[\r\u0085\u2028\u2029][ \t]*[^\s\u0085#]/;
+
+/** Refuses such line ends where they hide content: in a comment, or in YAML that has no others. */
+function refuseOtherLineEnds(text: string): void {
+  if (!otherLineEnd.test(text)) return;
+  const isOneLine = !text.trim().includes("\n") && endOfJson(text, 0) === undefined;
+  const hiding = isOneLine ? text : findComments(text).find((comment) => otherLineEnd.test(comment));
+  if (hiding !== undefined)
+    throw new ManifestError(
+      lineAt(text, text.indexOf(hiding)),
+      "a line ends with a bare CR or a Unicode line separator, and must end with LF or CRLF",
     );
 }
 
@@ -130,6 +147,7 @@ function sliceDocument(text: string, start: number, end: number): readonly Strea
  */
 export function splitStream(text: string): readonly StreamSlice[] {
   refuseByteOrderMarks(text);
+  refuseOtherLineEnds(text);
   const first = text.startsWith(byteOrderMark) ? byteOrderMark.length : 0;
   const starts = documentStarts(text, first);
   const documents = starts.flatMap((start, index) =>

@@ -1,11 +1,16 @@
-import { Document, isCollection, isNode, isPair, isSeq, type Node, visit } from "yaml";
+import { CST, Document, isCollection, isNode, isPair, isSeq, Lexer, visit } from "yaml";
 import { yamlOptions } from "./yamlOptions.ts";
 
-function lastOffset(node: Node): number | undefined {
-  if (!isCollection(node) || node.flow === true) return node.range?.[1];
-  const last: unknown = node.items.at(-1);
-  const child: unknown = isPair(last) ? (last.value ?? last.key) : last;
-  return isNode(child) ? lastOffset(child) : undefined;
+/** The comments in a piece of YAML, each from its `#`. */
+export function findComments(source: string): readonly string[] {
+  const tokens = [...new Lexer().lex(source)];
+  return tokens.filter((token, index) => token.startsWith("#") && tokens[index - 1] !== CST.SCALAR);
+}
+
+function lastOffset(item: unknown): number | undefined {
+  if (isPair(item)) return lastOffset(item.value ?? item.key);
+  if (isCollection(item) && item.flow !== true) return lastOffset(item.items.at(-1));
+  return isNode(item) ? item.range?.[1] : undefined;
 }
 
 /** The start of the next line, or `offset` itself if it directly follows a newline. */
@@ -16,11 +21,11 @@ export function nextLine(source: string, offset: number): number {
 }
 
 /**
- * The offset at which to append to a block-style list or map: after its last entry and any comments below it that are
+ * The offset after an entry of a block-style list or map, and after any comments below it that are
  * indented deeper than `column`, the entries' column.
  */
-export function endOfBlock(source: string, node: Node, column: number): number | undefined {
-  const offset = lastOffset(node);
+export function endOfBlock(source: string, item: unknown, column: number): number | undefined {
+  const offset = lastOffset(item);
   if (offset === undefined) return undefined;
   const comment = new RegExp(`(?:[ \\t\\r]*\\n)* {${column + 1},}#[^\\n]*(?:\\n|$)`, "y");
   comment.lastIndex = nextLine(source, offset);
@@ -29,7 +34,7 @@ export function endOfBlock(source: string, node: Node, column: number): number |
   return end;
 }
 
-function column(source: string, offset: number): number {
+export function columnAt(source: string, offset: number): number {
   return offset - (source.lastIndexOf("\n", offset - 1) + 1);
 }
 
@@ -40,7 +45,7 @@ export function indentsLists(source: string, document: Document): boolean {
     Pair(_, { key, value }) {
       if (!isNode(key) || !key.range || !isSeq(value) || !value.range || value.flow === true)
         return undefined;
-      result = column(source, value.range[0]) > column(source, key.range[0]);
+      result = columnAt(source, value.range[0]) > columnAt(source, key.range[0]);
       return visit.BREAK;
     },
   });
@@ -52,7 +57,12 @@ const plain = /^[A-Za-z/][\w./-]*(?:[:@][\w./-]+)*$/;
 
 const words = /^(?:y|n|yes|no|on|off|true|false|null)$/i;
 
-interface BlockStyle {
+/** Whether the value is a string that block style writes without quotes. */
+export function isPlain(value: unknown): value is string {
+  return typeof value === "string" && plain.test(value) && !words.test(value);
+}
+
+export interface BlockStyle {
   /** Spaces before each line. */
   readonly column: number;
   /** Indent lists below their key. */
@@ -65,7 +75,7 @@ export function writeBlock(value: unknown, { column, indentSeq, lineEnd }: Block
   const document = new Document(value, yamlOptions);
   visit(document, {
     Scalar(_, node) {
-      if (typeof node.value !== "string" || (plain.test(node.value) && !words.test(node.value))) return;
+      if (typeof node.value !== "string" || isPlain(node.value)) return;
       node.type = "QUOTE_DOUBLE";
     },
   });

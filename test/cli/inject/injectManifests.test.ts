@@ -102,7 +102,7 @@ describe("which objects have pods", () => {
   it("what is injected once stays as it is the second time", () => {
     const { text } = injectManifests(workload("StatefulSet", "a"), options);
     assert.equal(injectManifests(text, options).text, text);
-    assert.deepEqual(actions(text), ["StatefulSet a already-injected"]);
+    assert.deepEqual(actions(text), ["StatefulSet a inject"]);
   });
 
   it("Lists, and kinds of the same name in other groups", () => {

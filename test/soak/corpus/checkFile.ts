@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { injectManifests, type ManifestInjection } from "../../../cli/inject/injectManifests.ts";
-import { editDocument } from "../../../cli/manifest/editDocument.ts";
+import { addToValue, editDocument } from "../../../cli/manifest/editDocument.ts";
 import { findPodTemplates, type PodTemplate } from "../../../cli/manifest/findPodTemplates.ts";
 import { parseManifests } from "../../../cli/manifest/parseManifests.ts";
 import { labels } from "../../../lib/contract/names.ts";
@@ -71,7 +71,11 @@ function injectFile(text: string, options: ManifestInjection): InjectedFile {
     templates.push(...all);
     const found = all.filter(isPod);
     if (!part.document || found.length === 0) return part.source;
-    const edited = editDocument(part.source, part.document, found.map(labelOf));
+    const edited = editDocument(
+      part.source,
+      part.document,
+      addToValue(part.document.value, found.map(labelOf)),
+    );
     if (edited === undefined) throw new Error(`line ${part.line}: a label can't be added`);
     return edited;
   });
