@@ -27,12 +27,31 @@ function findUnknown(args: readonly string[], options: ParseArgsOptionsConfig): 
   return first?.rawName.startsWith("--") ? first.rawName : undefined;
 }
 
+/** What to use in place of an option of kubectl that the command lacks. */
+function adviseOn(arg: string, options: ParseArgsOptionsConfig): string | undefined {
+  const [name, value] = arg.split("=");
+  if (name === "--insecure-skip-tls-verify" && "certificate-authority" in options)
+    return "use --certificate-authority FILE, or set insecure-skip-tls-verify in the kubeconfig";
+  if ((name === "-R" || name === "--recursive") && "filename" in options)
+    return "run the command once for each directory";
+  if (name !== "--dry-run") return undefined;
+  if (!("dry-run" in options))
+    return 'this command changes nothing in the cluster, and "explain -f FILE" tries manifests on the server';
+  return value === undefined
+    ? undefined
+    : "use --dry-run without a value to change nothing, or leave it out to act";
+}
+
 /** Parses arguments with Node's rules, and short options with kubectl's. @throws UsageError */
 export function parseOptions<const O extends ParseArgsOptionsConfig>(args: readonly string[], options: O) {
   try {
     return parseArgs({ args: splitValues(args, options), options, strict: true, allowPositionals: true });
   } catch (error) {
     if (!(error instanceof TypeError) || !("code" in error)) throw error;
+    for (const arg of args) {
+      const advice = adviseOn(arg, options);
+      if (advice !== undefined) throw new UsageError(`${arg} is not supported: ${advice}`);
+    }
     const unknown = error.code === "ERR_PARSE_ARGS_UNKNOWN_OPTION" ? findUnknown(args, options) : undefined;
     if (unknown === undefined) throw new UsageError(error.message);
     const known = Object.keys(options).map((name) => `--${name}`);

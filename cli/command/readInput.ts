@@ -1,4 +1,6 @@
-import { readFile } from "node:fs/promises";
+import { readdir, readFile, stat } from "node:fs/promises";
+import { join } from "node:path";
+import { parseManifests } from "../manifest/parseManifests.ts";
 import { CommandError } from "./CommandError.ts";
 import type { Terminal } from "../terminal/Terminal.ts";
 
@@ -51,15 +53,36 @@ export function decodeText(source: string, bytes: Uint8Array): string {
   }
 }
 
-/** The text of a file, or of standard input (`-`). @throws CommandError */
+/** A file's text with `---` before each document, so that it can follow another file. @throws CommandError */
+function separateDocuments(path: string, text: string): string {
+  return parseManifests(path, text.replace(/^\uFEFF/, ""))
+    .map(({ source, document }) => (document && !source.startsWith("---") ? `---\n${source}` : source))
+    .map((source) => (source.endsWith("\n") ? source : `${source}\n`))
+    .join("");
+}
+
+/** Joins the files that kubectl reads without -R (FileExtensions in cli-runtime, pkg/resource/builder.go). */
+async function readDirectory(directory: string): Promise<string> {
+  const paths = (await readdir(directory, { withFileTypes: true }))
+    .filter((entry) => !entry.isDirectory() && /\.(json|ya?ml)$/.test(entry.name))
+    .map(({ name }) => join(directory, name));
+  if (paths.length === 0) throw new CommandError(`${directory} has no .json, .yaml or .yml file`);
+  let stream = "";
+  for (const path of paths.toSorted())
+    stream += separateDocuments(path, decodeText(path, await readFile(path)));
+  return stream;
+}
+
+/** The manifests in a file, a directory, or standard input (`-`). @throws CommandError */
 export async function readInput(path: string, terminal: Terminal): Promise<string> {
   if (path === "-") return decodeText("standard input", await terminal.readStdin());
-  let bytes: Uint8Array;
   try {
-    bytes = await readFile(path);
+    return (await stat(path)).isDirectory()
+      ? await readDirectory(path)
+      : decodeText(path, await readFile(path));
   } catch (error) {
+    if (error instanceof CommandError) throw error;
     const detail = error instanceof Error ? error.message : String(error);
     throw new CommandError(`can't read ${path}: ${detail}`);
   }
-  return decodeText(path, bytes);
 }

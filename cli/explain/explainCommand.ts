@@ -39,7 +39,7 @@ With -f, predicts the result of applying the manifests now, including the pods t
 StellarNodes. KIND/NAME, such as sts/core, explains a workload's pods, and its template if pods are missing. For
 manifests and templates, a dry run asks the API server whether it admits the pod with its agent. This changes nothing.
 
-  -f, --filename FILE         Manifests instead of a pod; - is standard input.
+  -f, --filename FILE         Manifests instead of a pod: a file, a directory, or - for standard input.
 ${clusterHelp}
   -n, --namespace NAMESPACE   The namespace (default: from the current context).
   -o, --output json|yaml      Machine-readable output: verdict, reason, findings.

@@ -40,7 +40,10 @@ it("logs follows the agent's container until it is interrupted", async () => {
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   await writeFile(KUBECONFIG, kubeconfigText({ url, ca: "", token: "a" }));
   const terminal = new RecordedTerminal("", { KUBECONFIG });
-  const running = runCommandLine(["logs", "stellar/core-0", "-f", "--tail", "5"], terminal);
+  const running = runCommandLine(
+    ["logs", "stellar/core-0", "-f", "--tail", "5", "--previous", "--since=1h0.5s"],
+    terminal,
+  );
   try {
     await eventually("a line is there", patience, () => terminal.output.endsWith("Core is connected\n"));
   } finally {
@@ -51,6 +54,6 @@ it("logs follows the agent's container until it is interrupted", async () => {
   }
   assert.equal(await running, 0);
   assert.deepEqual(asked, [
-    "/api/v1/namespaces/stellar/pods/core-0/log?container=peer-agent&tailLines=5&follow=true",
+    "/api/v1/namespaces/stellar/pods/core-0/log?container=peer-agent&tailLines=5&follow=true&previous=true&sinceSeconds=3601",
   ]);
 });
