@@ -190,15 +190,15 @@ agent:
   reloadPath: /http-command?admin=true&command=config-reload
   # How many peers an agent asks its Core to connect to, from 1 to 1000. Keep it at or below Core's
   # TARGET_PEER_CONNECTIONS. An agent asks for at most 12 in a network of more than 41 validators, and for at most half
-  # unless Core's quorum set is all listed.
+  # if Core's quorum set has a member that is not in the peer list.
   maxDialedPeers: 8
   # When the agent may drop a peer of its Core: never, dead (only a connection to an address that a validator has left)
   # or auto (also one outbound peer, to make room for a validator of yours or for Core's own dials). The annotation
   # drop-peers overrides it.
   dropPeers: auto
   # Gives the agents of validators a readiness probe, so that a pod is Ready only while its Core is healthy. Disruption
-  # budgets and StatefulSets then wait for a synced Core. Read docs/node-drains.md first. The annotation readiness
-  # overrides it.
+  # budgets and StatefulSets then wait for a synced Core. Read docs/node-drains.md first. With HTTP_PORT=0 or
+  # MANUAL_CLOSE in Core's configuration, the pod never becomes Ready. The annotation readiness overrides it.
   readiness: false
   # The agent's log level: trace, debug, info, warn, error, fatal or silent.
   logLevel: info

@@ -1,6 +1,7 @@
 import { parseDuration } from "../../lib/contract/settings/settingKinds.ts";
 import { ApiError } from "../../lib/kube/ApiError.ts";
 import { systemClock } from "../../lib/runtime/Clock.ts";
+import { seenItems } from "../cluster/observe.ts";
 import { type Cluster, clusterHelp, clusterOptions, openCluster } from "../cluster/openCluster.ts";
 import { PodAsker } from "../cluster/PodAsker.ts";
 import type { Command } from "../command/Command.ts";
@@ -14,6 +15,7 @@ import type { Terminal } from "../terminal/Terminal.ts";
 import { UsageError } from "../command/UsageError.ts";
 import { judge, verdictCodes } from "../findings/Verdict.ts";
 import { visibleLine } from "../terminal/visibleText.ts";
+import { checkFence } from "./checkFence.ts";
 import { type Check, preChecks } from "./preChecks.ts";
 
 /** What `check --help` prints. */
@@ -59,14 +61,18 @@ function count(number: number, noun: string): string {
 }
 
 async function checkInstalled({ api }: Cluster, question: StatusQuestion): Promise<readonly Check[]> {
-  const status = assessStatus(await observeStatus(api, question));
+  const observation = await observeStatus(api, question);
+  const status = assessStatus(observation);
+  const fence = await checkFence(api, seenItems(observation.installations), question.signal);
   const { webhooks, list, agents } = status;
   const seen = [
     count(webhooks.length, "webhook"),
     count(list?.peers ?? 0, "listed validator"),
     count(agents.length, "agent"),
   ].join(", ");
-  return [{ name: seen, findings: status.findings, ...(status.drains && { drains: status.drains }) }];
+  return [
+    { name: seen, findings: [...status.findings, ...fence], ...(status.drains && { drains: status.drains }) },
+  ];
 }
 
 function findingsOf(checks: readonly Check[]) {
