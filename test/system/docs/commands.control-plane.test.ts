@@ -10,6 +10,7 @@ import { patientCall } from "../../../testkit/api/neverAborted.ts";
 import { eventually, patience } from "../../../testkit/time/eventually.ts";
 import { RunningProvisioner } from "../../../testkit/programs/RunningProvisioner.ts";
 import manifest from "../../../package.json" with { type: "json" };
+import { releasedBuild } from "../upgrade/releases.ts";
 import { type CommandBlock, readCommandBlocks, readQuotedCommands } from "./readCommandBlocks.ts";
 import { runCommands } from "./runCommands.ts";
 
@@ -36,7 +37,7 @@ async function read(page: string): Promise<readonly CommandBlock[]> {
 
 /** Why a block is not run here. npm commands need the registry, or would run this test again. */
 function whyNot({ needs, commands }: CommandBlock): string | false {
-  if (needs === "agents") return "run by quickStart.control-plane.test.ts";
+  if (needs === "agents") return "run by the quick start's or the README's own test";
   if (needs !== undefined) return `needs ${needs === "network" ? "the network" : "nodes and controllers"}`;
   return /^npm /m.test(commands) && "npm test and npm run demo are run by themselves";
 }
@@ -54,6 +55,7 @@ function adminConnection(): KubeConnection {
 async function run({ commands, sees }: CommandBlock): Promise<void> {
   const text = commands
     .replaceAll(/\bNAMESPACE\b/g, "example")
+    .replaceAll(/\bREVISION\b/g, "1")
     .replaceAll(/\bFULLNAME\b/g, "stellar-peer-discovery")
     .replaceAll(/\$?\bREGISTRY\b/g, "registry.example");
   if (sees.length === 0) {
@@ -133,6 +135,20 @@ describe("the commands of the documentation", { skip: plane.skip }, () => {
       for (const block of blocks)
         await context.test(`line ${block.line}: ${block.commands.split("\n")[0]}`, () => run(block));
     });
+
+  it("docs/upgrade.md rolls a release with readiness back to 0.3.1", async (context) => {
+    const { chart } = await releasedBuild("f1ff947");
+    context.after(uninstall);
+    await runCommands(plane, install.replace("charts/stellar-peer-discovery", chart));
+    await runCommands(plane, `${install.replace("install", "upgrade")} --set agent.readiness=true`);
+    for (const block of await read("docs/upgrade.md")) if (!whyNot(block)) await run(block);
+    const deployed = await runCommands(
+      plane,
+      "kubectl -n stellar-system get deployment stellar-peer-discovery -o yaml",
+    );
+    assert.match(deployed, /webhook:0\.3\.1/);
+    assert.doesNotMatch(deployed, /AGENT_READINESS/);
+  });
 
   describe("quoted in a sentence", async () => {
     const commands = new Set<string>();
