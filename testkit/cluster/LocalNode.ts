@@ -114,9 +114,16 @@ export class LocalNode implements PodAccess {
     }
     const replicas = pods.filter(({ container }) => container === "webhook");
     const ready = replicas.filter(({ process }) => process.alive).length;
-    const status = { replicas: replicas.length, readyReplicas: ready, availableReplicas: ready };
     const reference = { ...deployments, ...deployment };
-    if (api.find(reference)) await api.setStatus(reference, status, { signal });
+    const stored = api.find(reference);
+    const status = {
+      observedGeneration: stored?.metadata.generation,
+      replicas: replicas.length,
+      updatedReplicas: replicas.length,
+      readyReplicas: ready,
+      availableReplicas: ready,
+    };
+    if (stored) await api.setStatus(reference, status, { signal });
   }
 
   #find({ name, namespace }: PodName): LocalPod | undefined {
