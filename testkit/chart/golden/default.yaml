@@ -170,7 +170,7 @@ rules:
     verbs: [get]
   # Find validators whose pods can't be created.
   - apiGroups: [apps]
-    resources: [statefulsets]
+    resources: [statefulsets, deployments]
     verbs: [list]
   # Find validators that are not listed.
   - apiGroups: [stellar.org]
