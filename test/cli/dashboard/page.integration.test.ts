@@ -13,12 +13,8 @@ import { patience } from "../../../testkit/time/eventually.ts";
 import { findTool } from "../../../testkit/process/findTool.ts";
 import { fleetObservation, withAbsentNodes } from "../report/fleetObservation.ts";
 import { statusObservation } from "../../../testkit/fixtures/statusObservation.ts";
-import { shrinkPicture } from "./shrinkPicture.ts";
 import { FakeFleetWatch } from "./FakeFleetWatch.ts";
 import { fleetOf } from "../report/fleetOf.ts";
-
-/** PICTURES=1 retakes the screenshots for the documentation. */
-const isDrawing = process.env["PICTURES"] === "1";
 
 const { path: executablePath, skip } = findTool("chromium");
 
@@ -280,27 +276,4 @@ function pageTests(): void {
     fleets.show(fleetOf(statusObservation({ ...nobody, list: { state: "unknown", detail: "forbidden" } })));
     await see(page, "Validators: unknown");
   });
-
-  const drawPictures = async (): Promise<void> => {
-    const pictures = [
-      { name: "dashboard-light", fleet: failingAmong(40, 17), hash: "", colorScheme: "light" },
-      {
-        name: "dashboard-dark",
-        fleet: failingAmong(300, 204),
-        hash: "#validators/core-204",
-        colorScheme: "dark",
-      },
-    ] as const;
-    for (const { fleet, hash, name, colorScheme } of pictures) {
-      const page = await open(fleet, {
-        viewport: { width: 1280, height: hash === "" ? 760 : 900 },
-        colorScheme,
-      });
-      await page.evaluate(`location.hash = ${JSON.stringify(hash)}`);
-      if (hash !== "") await see(page, "core.waiting");
-      const picture = shrinkPicture(await page.screenshot({ caret: "initial" }));
-      await writeFile(`docs/pictures/${name}.png`, picture);
-    }
-  };
-  if (isDrawing) it("is drawn for docs/cli.md", drawPictures);
 }
