@@ -11,7 +11,12 @@ import { eventually, patience } from "../../../testkit/time/eventually.ts";
 import { RunningProvisioner } from "../../../testkit/programs/RunningProvisioner.ts";
 import manifest from "../../../package.json" with { type: "json" };
 import { releasedBuild } from "../upgrade/releases.ts";
-import { type CommandBlock, readCommandBlocks, readQuotedCommands } from "./readCommandBlocks.ts";
+import {
+  type CommandBlock,
+  findUnprinted,
+  readCommandBlocks,
+  readQuotedCommands,
+} from "./readCommandBlocks.ts";
 import { runCommands } from "./runCommands.ts";
 
 const pages = [
@@ -52,14 +57,15 @@ function adminConnection(): KubeConnection {
 }
 
 /** The documented output appears only after the provisioner has done its work. */
-async function run({ commands, sees }: CommandBlock): Promise<void> {
+async function run(block: CommandBlock): Promise<void> {
+  const { commands, sees } = block;
   const text = commands
     .replaceAll(/\bNAMESPACE\b/g, "example")
     .replaceAll(/\bREVISION\b/g, "1")
     .replaceAll(/\bFULLNAME\b/g, "stellar-peer-discovery")
     .replaceAll(/\$?\bREGISTRY\b/g, "registry.example");
   if (sees.length === 0) {
-    await runCommands(plane, text);
+    assert.deepEqual(findUnprinted(block, await runCommands(plane, text)), []);
     return;
   }
   await eventually(`${sees.join(", ")} in what ${text} prints`, 60_000, async () => {

@@ -6,11 +6,14 @@ export interface CommandBlock {
   readonly commands: string;
   /** The output that the page promises. */
   readonly sees: readonly string[];
+  /** The `text` block that follows it directly. */
+  readonly output?: string;
   /** `network`, `agents` or `cluster` (nodes, controllers), if it needs more than an API server. */
   readonly needs: string | undefined;
 }
 
-const block = /(?:<!-- needs: (\w+) -->\s*)?```sh\n([\s\S]*?)```\n(?:\nYou see (`[^\n]*?)\.(?=\s))?/g;
+const block =
+  /(?:<!-- needs: (\w+) -->\s*)?```sh\n([\s\S]*?)```\n(?:\nYou see (`[^\n]*?)\.(?=\s)|\n```text\n([\s\S]*?)\n```)?/g;
 
 /**
  * Returns a page's `sh` blocks, in order. A comment above a block names what it needs besides a control plane:
@@ -19,10 +22,17 @@ const block = /(?:<!-- needs: (\w+) -->\s*)?```sh\n([\s\S]*?)```\n(?:\nYou see (
  */
 export function readCommandBlocks(page: string, text: string): readonly CommandBlock[] {
   return [...text.matchAll(block)].map((match): CommandBlock => {
-    const [whole, needs, commands = "", seen = ""] = match;
+    const [whole, needs, commands = "", seen = "", output] = match;
     const start = match.index + whole.indexOf("```sh\n");
     const sees = [...seen.matchAll(/`([^`]+)`/g)].map(([, word = ""]) => word);
-    return { page, line: text.slice(0, start).split("\n").length + 1, commands, sees, needs };
+    return {
+      page,
+      line: text.slice(0, start).split("\n").length + 1,
+      commands,
+      sees,
+      needs,
+      ...(output !== undefined && { output }),
+    };
   });
 }
 
@@ -31,4 +41,12 @@ export function readQuotedCommands(text: string): readonly string[] {
   const prose = text.replaceAll(/^```[\s\S]*?^```$/gm, "");
   const quoted = prose.matchAll(/`((?:helm|kubectl|npm|npx) [^`]+)`/g);
   return [...new Set([...quoted].map(([, command = ""]) => command))];
+}
+
+/** The lines of a block's output that were not printed. In a line, `…` stands for any text. */
+export function findUnprinted({ output = "" }: CommandBlock, printed: string): readonly string[] {
+  return output.split("\n").filter((line) => {
+    const pattern = line.replaceAll(/[\\^$.*+?()[\]{}|]/g, "\\$&").replaceAll("…", ".*");
+    return line !== "" && !new RegExp(`^${pattern}$`, "m").test(printed);
+  });
 }
