@@ -33,7 +33,7 @@ export const longRuns: Readonly<Record<string, LongRun>> = {
     node: ["test/soak/chaos/main.ts"],
   },
   confirmation: {
-    summary: "adds 80 validators, and times each until Core confirms the connection",
+    summary: "adds 80 validators, and checks that Core confirms each connection",
     variables: { LATENCY: "strict" },
     node: ["--test", "test/agent/apply/latency.control-plane.test.ts"],
   },
@@ -75,7 +75,7 @@ export const longRuns: Readonly<Record<string, LongRun>> = {
     node: ["--max-old-space-size=16384", "--max-semi-space-size=256", "test/soak/simulation/large/main.ts"],
   },
   latency: {
-    summary: "times 100 changes of the list, 20 handovers and 20 crashes of the leader",
+    summary: "checks the list through 100 changes, 20 handovers and 20 crashes of the leader",
     variables: { LATENCY_CHANGES: "100", LATENCY_HANDOVERS: "20", LATENCY_CRASHES: "20" },
     node: ["--test", "test/agent/latency.control-plane.test.ts"],
   },
