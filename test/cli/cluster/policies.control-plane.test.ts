@@ -56,6 +56,12 @@ describe("explain, where the API server injects", { skip: control.skip }, () => 
     assert.doesNotMatch(JSON.stringify(explanation), /parameter-watch/, "a policy that stays is no release");
   });
 
+  it("reads the manifests of a directory", async () => {
+    const terminal = new RecordedTerminal();
+    await runCommandLine(["explain", "-f", "examples", "--kubeconfig", control.kubeconfig], terminal);
+    assert.match(terminal.output, /StellarNode \S*delta[\s\S]*StellarNode \S*alpha/, terminal.remarks);
+  });
+
   it("names what the policy lacks", async () => {
     await control.kubectl(["delete", "configmap", `${release}-injection`, "-n", system]);
     assert.ok((await codes()).includes("policy-parameter-missing"));

@@ -18,7 +18,7 @@ function scalar(value: unknown, choose: Choose): string {
 
 function flow(value: unknown, choose: Choose): string {
   const space = choose("", " ");
-  const comma = choose(", ", ",", " , ", `,\n${" ".repeat(24)}`);
+  const comma = choose(", ", ",", " , ", `,\n${" ".repeat(48)}`);
   if (Array.isArray(value)) return `[${space}${value.map((one) => flow(one, choose)).join(comma)}${space}]`;
   if (typeof value !== "object" || value === null) return scalar(value, choose) || "null";
   const entries = Object.entries(value).map(([key, one]) => `${scalar(key, choose)}: ${flow(one, choose)}`);
