@@ -5,7 +5,9 @@ import type { ClusterEvent } from "../cluster/podEvents.ts";
 import { zoneLabel } from "../drain/observeDrain.ts";
 import { readList } from "../status/readList.ts";
 import type { StatusObservation } from "../status/StatusObservation.ts";
-import { workloadOf } from "../status/workloadOf.ts";
+import { observedWorkloadOf, workloadOf } from "../status/workloadOf.ts";
+import { managerOf } from "../findings/safeChanges.ts";
+import { runsValidators } from "../status/causes/missingPods.ts";
 import { namesOutside } from "./namesOutside.ts";
 
 /** The claims that a pod mounts, which are usually named after it. */
@@ -46,6 +48,11 @@ export function namesIn(
     ...others,
   ];
   const missing = seen(observation.missingPods ?? { state: "absent" });
+  const mentioned = [
+    ...(drain ? [...seen(drain.budgets), ...seen(drain.services)] : []),
+    ...(observation.workloads ?? []).filter(runsValidators),
+    ...pods.flatMap((pod) => observedWorkloadOf(pod, observation) ?? []),
+  ];
   const objects = [...pods, ...seen(stellarNodes)];
   const kinds: Readonly<Record<string, readonly unknown[]>> = {
     namespace: [
@@ -71,11 +78,9 @@ export function namesIn(
     object: [
       ...pods.flatMap(({ metadata }) => (metadata.ownerReferences ?? []).map(({ name }) => name)),
       ...pods.map((pod) => workloadOf(pod)?.name),
-      ...missing.map(({ statefulSet }) => statefulSet),
+      ...missing.map(({ workload }) => workload),
       ...pods.flatMap(({ spec }) => claimsOf(spec)),
-      ...(drain ? [...seen(drain.budgets), ...seen(drain.services)] : []).map(
-        ({ metadata }) => metadata.name,
-      ),
+      ...mentioned.flatMap((one) => [one.metadata.name, managerOf(one)?.name]),
       ...selectedLabels(pods, texts),
       ...events.map(({ involvedObject }) => involvedObject?.name),
     ].filter((name) => typeof name === "string" && !name.startsWith("stellar-peer")),

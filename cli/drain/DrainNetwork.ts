@@ -1,92 +1,98 @@
-import { keysOf } from "../../lib/contract/QuorumSet.ts";
-import { type ClusterPod, objectKey } from "../../lib/kube/KubeObject.ts";
-import { hasCompleted, isValidator } from "../../lib/inject/Pod.ts";
-import { mayShareNetwork } from "../../webhook/provision/survey/podHealth.ts";
-import { seenItems } from "../cluster/observe.ts";
-import { splitNetworks } from "../network/splitNetworks.ts";
-import type { AgentReport } from "../status/readAgentReport.ts";
-import type { StatusObservation } from "../status/StatusObservation.ts";
+import type { ClusterPod } from "../../lib/kube/KubeObject.ts";
+import { isValidator } from "../../lib/inject/Pod.ts";
 import { Margin, type Voter } from "../network/Margin.ts";
+import { isMissing, type Member, type Network, siblingsWithoutPod } from "../network/Network.ts";
+import { mayBeOnOneNetwork } from "../network/Sighting.ts";
+import { reportsOf } from "../status/peeringFindings.ts";
+import { listSome } from "../status/plainWords.ts";
+import { networksOf } from "../status/sightCores.ts";
+import type { StatusObservation } from "../status/StatusObservation.ts";
 
-/** A pod whose Core is in a quorum set. */
-export interface Member extends Voter {
-  readonly pod: ClusterPod;
-}
+/** A member that a drain can evict. */
+export type PodMember = Member & Voter & { readonly pod: ClusterPod };
 
-/** The validators of this cluster that close the same ledgers. */
+/** A network, with what it can spare in this cluster. */
 export interface DrainNetwork {
   readonly name: string;
   /** Sorted by namespace and name. */
-  readonly members: readonly Member[];
-  readonly margin: Margin;
-  /** Why members may be missing. They would count as outside the cluster and always up, so nothing can be concluded. */
+  readonly members: readonly PodMember[];
+  /** The members that are down or absent, here or elsewhere. */
+  readonly missing: readonly Member[];
+  /** Counts only the members that are known to be up. */
+  readonly proven: Margin;
+  /** Also counts the unknown ones. */
+  readonly hoped: Margin;
+  /** Counts all members. */
+  readonly whole: Margin;
+  /** The members whose state is unknown. */
+  readonly unknown: readonly Member[];
+  /** The members whose quorum set is assumed to be that of the others. */
+  readonly silent: readonly Member[];
+  /** A present budget may have been written for more pods than there are now. */
+  readonly mayLackPods: boolean;
+  /** Why nothing can be concluded. */
   readonly doubt: string | undefined;
 }
 
-type Fleet = Pick<StatusObservation, "agents" | "onlyNamespace" | "pods">;
-
-/** `a, b, c and 2 more`. */
-export function listSome(names: readonly string[]): string {
-  return names.length > 4 ? `${names.slice(0, 3).join(", ")} and ${names.length - 3} more` : names.join(", ");
-}
-
-export function listPods(members: readonly Pick<Member, "pod">[]): string {
-  return listSome(members.map(({ pod }) => objectKey(pod)));
-}
-
-function reportedPods({ agents, pods }: Fleet) {
-  return seenItems(pods)
-    .filter((pod) => !hasCompleted(pod))
-    .toSorted((a, b) => (objectKey(a) < objectKey(b) ? -1 : 1))
-    .map((pod): { readonly pod: ClusterPod; readonly report: AgentReport | undefined } => {
-      const answer = agents.get(objectKey(pod));
-      return { pod, report: answer?.state === "seen" ? answer.value : undefined };
-    });
+export function listMembers(members: readonly Member[]): string {
+  return listSome(members.map(({ name }) => name));
 }
 
 /** The validators whose quorum set no agent reports: Core is down, or the agent is missing, silent or before 0.4.0. */
-export function silentValidators(fleet: Fleet): readonly Pick<Member, "pod">[] {
-  return reportedPods(fleet).filter(({ pod, report }) => isValidator(pod) && !report?.trust);
+export function silentValidators(networks: readonly Network[]): readonly Member[] {
+  return networks.flatMap(({ cores }) => cores).filter(({ pod, set }) => pod && isValidator(pod) && !set);
 }
 
-export function describeSilence(silent: readonly Pick<Member, "pod">[]): string {
-  return `no agent reports the quorum set of ${listPods(silent)}`;
+export function describeSilence(silent: readonly Member[]): string {
+  return `no agent reports the quorum set of ${listMembers(silent)}`;
 }
 
-function findDoubt(
-  members: readonly (Member & { readonly report: AgentReport })[],
-  { outsiders }: Margin,
-  fleet: Fleet,
-): string | undefined {
-  if (outsiders.size === 0) return undefined;
-  const silent = silentValidators(fleet).filter((one) =>
-    members.some(({ pod }) => mayShareNetwork(pod, one.pod)),
+/** Why a key without a pod may belong to a pod of this cluster after all, which a drain could evict. */
+function findDoubt({ cores, members }: Network, observation: StatusObservation): string | undefined {
+  const podless = new Set(members.filter(({ pod }) => !pod).map(({ key }) => key));
+  if (podless.size === 0) return undefined;
+  const silent = silentValidators(networksOf(observation)).filter(
+    (one) =>
+      !members.includes(one) &&
+      (one.key === undefined || podless.has(one.key)) &&
+      cores.some((core) => core.pod && mayBeOnOneNetwork(core, one)),
   );
   if (silent.length > 0) return describeSilence(silent);
-  if (fleet.onlyNamespace === undefined) return undefined;
-  const hidden = members
-    .flatMap(({ report }) => report.peers)
-    .filter(
-      ({ cluster, namespace }) => cluster === undefined && !["", fleet.onlyNamespace].includes(namespace),
-    )
-    .find(({ nodeId }) => nodeId === undefined || outsiders.has(nodeId));
+  const { onlyNamespace } = observation;
+  if (onlyNamespace === undefined) return undefined;
+  const reports = reportsOf(observation);
+  const hidden = cores
+    .flatMap(({ name }) => reports.get(name)?.peers ?? [])
+    .filter(({ cluster, namespace }) => cluster === undefined && !["", onlyNamespace].includes(namespace))
+    .find(({ nodeId }) => nodeId === undefined || podless.has(nodeId));
   return hidden && `it also has validators in ${hidden.namespace}, so run this without -n`;
 }
 
-/** Groups the pods by the quorum sets that their agents report. Leaves out watchers, which no validator needs. Pure. */
-export function drainNetworks(fleet: Fleet): readonly DrainNetwork[] {
-  const cores = reportedPods(fleet).flatMap(({ pod, report }) => {
-    if (!report?.trust) return [];
-    const { nodeId: key, quorumSet: set } = report.trust;
-    return [{ pod, report, key, set, sets: new Set(keysOf(set)), network: report.coreNetwork ?? "" }];
-  });
-  return splitNetworks(cores).flatMap((network) => {
-    const named = new Set(network.flatMap(({ sets }) => [...sets]));
-    const members = network.filter(({ key }) => named.has(key));
-    const [first] = members;
-    if (!first) return [];
-    const margin = new Margin(members);
-    const name = first.report.network ?? (first.network || "its network");
-    return [{ name, members, margin, doubt: findDoubt(members, margin, fleet) }];
-  });
+function keysOfMembers(members: readonly Member[]): readonly string[] {
+  return members.flatMap(({ key }) => key ?? []);
+}
+
+/** Undefined if no validator of this cluster shows its quorum set. Pure. */
+export function drainNetwork(network: Network, observation: StatusObservation): DrainNetwork | undefined {
+  const usual = network.members.find(({ pod, set }) => pod && set)?.set;
+  if (!usual) return undefined;
+  const members = network.members.flatMap(({ key = "", pod, set = usual, ...rest }) =>
+    pod ? [{ ...rest, key, pod, set }] : [],
+  );
+  const missing = network.members.filter(isMissing);
+  const unknown = network.members.filter(({ state }) => state === "unknown");
+  const down = keysOfMembers(missing);
+  const unsure = { keys: keysOfMembers(unknown), limit: network.unheard };
+  return {
+    name: network.name ?? "its network",
+    members,
+    missing,
+    proven: new Margin(members, { down, unsure, failAt: network.failAt }),
+    hoped: new Margin(members, { down }),
+    whole: new Margin(members),
+    unknown,
+    silent: network.members.filter((one) => one.pod && !one.set && !isMissing(one)),
+    mayLackPods: siblingsWithoutPod(network).length > 0,
+    doubt: findDoubt(network, observation),
+  };
 }

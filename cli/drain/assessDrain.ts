@@ -5,8 +5,24 @@ import { isInjected } from "../cluster/podContainers.ts";
 import type { Explanation } from "../explain/renderExplanation.ts";
 import type { Finding } from "../findings/Finding.ts";
 import type { StatusObservation } from "../status/StatusObservation.ts";
-import { describeSilence, type DrainNetwork, drainNetworks, silentValidators } from "./DrainNetwork.ts";
-import { describeSpare, evictionFindings, findingsForAnyBudget } from "./evictionFindings.ts";
+import type { Network } from "../network/Network.ts";
+import { networksOf } from "../status/sightCores.ts";
+import { coverageOf, isObserved, listBudgets } from "./Coverage.ts";
+import {
+  describeSilence,
+  type DrainNetwork,
+  drainNetwork,
+  listMembers,
+  silentValidators,
+} from "./DrainNetwork.ts";
+import {
+  describeSpare,
+  evictionFindings,
+  type Evictions,
+  findingsForAnyBudget,
+  isProvenSafe,
+} from "./evictionFindings.ts";
+import { findProbeRisk } from "./nextProbe.ts";
 import type { DrainObservation } from "./observeDrain.ts";
 import { placementFindings } from "./placementFindings.ts";
 import { orderedFindings, unprobedFindings } from "./readinessFindings.ts";
@@ -25,41 +41,67 @@ interface Assessment {
   readonly findings: readonly Finding[];
 }
 
+/** What a verdict other than `unsafe` would have to assume. */
+function findGuesses(given: Evictions): readonly string[] {
+  const { coverage, network, risks } = given;
+  const unobserved = [...new Set(coverage.flatMap(({ budgets }) => budgets))].filter(
+    (one) => !isObserved(one),
+  );
+  // The server evicts a Pending pod whatever its budget says (canIgnorePDB, Kubernetes 1.37).
+  const pending = network.members.filter(
+    ({ pod, state }) => state !== "down" && pod.status?.phase === "Pending",
+  );
+  const evictable = coverage.filter(({ isBlocked }) => !isBlocked).flatMap(({ members }) => members);
+  return [
+    network.silent.length > 0 && describeSilence(network.silent),
+    !network.hoped.hasQuorum && "the validators that are up have no quorum",
+    !isProvenSafe(given) && `it is not known whether these vote: ${listMembers(network.unknown)}`,
+    pending.length > 0 && `no budget protects a Pending pod: ${listMembers(pending)}`,
+    unobserved.length > 0 && `Kubernetes has not yet evaluated ${listBudgets(unobserved)}`,
+    ...new Set(evictable.map((member) => risks.get(member)?.why)),
+  ].filter((guess) => typeof guess === "string");
+}
+
 function assessNetwork(
   network: DrainNetwork,
-  drain: DrainObservation,
-  pods: readonly ClusterPod[],
+  { budgets, nodes, services }: DrainObservation,
+  observation: StatusObservation,
 ): Assessment {
-  const { budgets, nodes, services, statefulSets } = drain;
-  if (network.doubt !== undefined)
-    return { drains: [{ verdict: "unknown", detail: `${network.name}: ${network.doubt}` }], findings: [] };
-  const evictions =
-    budgets.state === "seen"
-      ? evictionFindings(network, { budgets: budgets.value, pods })
-      : findingsForAnyBudget(network);
-  const judged = evictions.some(({ code }) => code === "drain-unsafe") ? "unsafe" : evictions[0] && "blocked";
-  const unseen = [budgets, nodes, services, statefulSets].flatMap((one) =>
-    one.state === "unknown" ? one.detail : [],
-  );
-  const detail = [describeSpare(network), ...unseen].join("; ");
+  const { doubt, members, name } = network;
+  if (doubt !== undefined)
+    return { drains: [{ verdict: "unknown", detail: `${name}: ${doubt}` }], findings: [] };
+  const around = {
+    budgets: seenItems(budgets),
+    pods: seenItems(observation.pods).filter((pod) => !hasCompleted(pod)),
+  };
+  const risks = new Map(members.map((member) => [member, findProbeRisk(member.pod, observation)]));
+  const given = { network, around, risks, coverage: coverageOf(members, around.budgets, around.pods) };
+  const isSeen = budgets.state === "seen";
+  const evictions = isSeen ? evictionFindings(given) : findingsForAnyBudget(network);
+  const isUnsafe = evictions.some(({ code }) => code === "drain-unsafe");
+  const guesses = isSeen && !isUnsafe ? findGuesses(given) : [];
+  const certain = evictions.length > 0 ? "blocked" : "safe";
+  const otherwise = isSeen && guesses.length === 0 ? certain : "unknown";
+  const unseen = [budgets, nodes, services].flatMap((one) => (one.state === "unknown" ? one.detail : []));
   return {
-    drains: [{ verdict: judged ?? (budgets.state === "seen" ? "safe" : "unknown"), detail }],
-    findings: [...evictions, ...placementFindings(network, seenItems(nodes))],
+    drains: [
+      {
+        verdict: isUnsafe ? "unsafe" : otherwise,
+        detail: [describeSpare(network), ...guesses, ...unseen].join("; "),
+      },
+    ],
+    findings: [...evictions, ...placementFindings(network, nodes)],
   };
 }
 
 /** The notes on the Services and the readiness of some pods. Pure. */
-function readinessNotes(
-  observation: StatusObservation,
-  about: readonly ClusterPod[],
-  networks: readonly DrainNetwork[],
-): readonly Finding[] {
-  const { drain, settings } = observation;
+function readinessNotes(observation: StatusObservation, about: readonly ClusterPod[]): readonly Finding[] {
+  const { drain, settings, workloads = [] } = observation;
   if (!drain) return [];
   const pods = about.filter((pod) => !hasCompleted(pod) && (isInjected(pod) || wantsAgent(pod)));
   return [
     ...unprobedFindings(pods, settings),
-    ...orderedFindings(seenItems(drain.statefulSets), pods, networks),
+    ...orderedFindings(workloads, pods, networksOf(observation)),
     ...serviceFindings(
       seenItems(drain.services).filter((one) => pods.some((pod) => leadsToPeerPort(one, pod, settings))),
     ),
@@ -73,7 +115,7 @@ export function withReadinessNotes(
   observation: StatusObservation,
 ): Explanation {
   const known = new Set(explanation.findings.map(({ code }) => code));
-  const notes = readinessNotes(observation, [pod], drainNetworks(observation));
+  const notes = readinessNotes(observation, [pod]);
   return {
     ...explanation,
     findings: [...explanation.findings, ...notes.filter(({ code }) => !known.has(code))],
@@ -84,15 +126,20 @@ export function withReadinessNotes(
 export function assessDrain(observation: StatusObservation): Assessment {
   const { drain } = observation;
   if (!drain) return { drains: [], findings: [] };
-  const pods = seenItems(observation.pods).filter((pod) => !hasCompleted(pod));
-  const networks = drainNetworks(observation);
-  const parts = networks.map((network) => assessNetwork(network, drain, pods));
-  const silent = networks.length === 0 ? silentValidators(observation) : [];
+  const assess = (network: Network): readonly Assessment[] => {
+    const own = drainNetwork(network, observation);
+    if (own) return [assessNetwork(own, drain, observation)];
+    const silent = silentValidators([network]);
+    return silent.length > 0
+      ? [{ drains: [{ verdict: "unknown", detail: describeSilence(silent) }], findings: [] }]
+      : [];
+  };
+  const parts = networksOf(observation).flatMap(assess);
   return {
-    drains:
-      silent.length > 0
-        ? [{ verdict: "unknown", detail: describeSilence(silent) }]
-        : parts.flatMap(({ drains }) => drains),
-    findings: [...parts.flatMap(({ findings }) => findings), ...readinessNotes(observation, pods, networks)],
+    drains: parts.flatMap(({ drains }) => drains),
+    findings: [
+      ...parts.flatMap(({ findings }) => findings),
+      ...readinessNotes(observation, seenItems(observation.pods)),
+    ],
   };
 }

@@ -1,4 +1,4 @@
-import type { V1PodDisruptionBudget } from "@kubernetes/client-node";
+import type { V1Node, V1PodDisruptionBudget } from "@kubernetes/client-node";
 import { names } from "../../lib/contract/names.ts";
 import { ApiError } from "../../lib/kube/ApiError.ts";
 import { type KeptKind, keptMetadata } from "../../lib/kube/keepFields.ts";
@@ -7,37 +7,35 @@ import type { ClusterPod, KubeObject, Service, Wire } from "../../lib/kube/KubeO
 import { hasCoreProbe } from "../../lib/inject/readiness.ts";
 import type { Observed } from "../cluster/observe.ts";
 import type { ClusterApi } from "../cluster/openCluster.ts";
-import type { Workload } from "../rollout/observeOwner.ts";
+import { managerFields } from "../findings/safeChanges.ts";
 
 export type Budget = KubeObject & Wire<V1PodDisruptionBudget>;
+
+type ClusterNode = KubeObject & Pick<Wire<V1Node>, "status">;
 
 /** What decides, besides pods and quorum sets, how validators fare in a drain. */
 export interface DrainObservation {
   readonly budgets: Observed<readonly Budget[]>;
   readonly services: Observed<readonly Service[]>;
-  /** The nodes that have a zone. */
-  readonly nodes: Observed<readonly KubeObject[]>;
-  /** `absent` if no agent has a readiness probe. */
-  readonly statefulSets: Observed<readonly Workload[]>;
+  readonly nodes: Observed<readonly ClusterNode[]>;
 }
 
 type Lister = Pick<ClusterApi, "list">;
 
 export const zoneLabel = "topology.kubernetes.io/zone";
 
-const owners = { ...keptMetadata, ownerReferences: { kind: true } } as const;
+const managed = { ...keptMetadata, ...managerFields, generation: true } as const;
 
 const kept = {
-  budget: { metadata: owners, spec: true, status: { expectedPods: true } },
-  service: { metadata: owners, spec: { selector: true, ports: true, publishNotReadyAddresses: true } },
-  node: { metadata: { name: true, labels: { [zoneLabel]: true } } },
-  statefulSet: {
-    metadata: keptMetadata,
-    spec: { replicas: true, ordinals: true, podManagementPolicy: true },
+  budget: { metadata: managed, spec: true, status: true },
+  service: { metadata: managed, spec: { selector: true, ports: true, publishNotReadyAddresses: true } },
+  node: {
+    metadata: { name: true, labels: { [zoneLabel]: true } },
+    status: { conditions: { type: true, status: true, reason: true, lastTransitionTime: true } },
   },
 } as const;
 
-/** These objects only lead to notes, so no failure to read them may fail a command. */
+/** Many users may not list these objects, so no failure to read them may fail a command. */
 async function list<T extends KubeObject>(
   api: Lister,
   collection: Collection,
@@ -48,7 +46,6 @@ async function list<T extends KubeObject>(
   const options = {
     signal,
     keep,
-    metadataOnly: !("spec" in fields),
     retryBudget: 0,
     onDropped: () => undefined,
   };
@@ -83,32 +80,21 @@ export function observeServices(
   return list(api, { apiVersion: "v1", kind: "Service", namespace }, kept.service, signal);
 }
 
-/** Sends at most four requests, all at once. */
+/** Sends at most three requests, all at once. */
 export async function observeDrain(
   api: Lister,
   pods: readonly ClusterPod[],
   signal: AbortSignal,
 ): Promise<DrainObservation> {
   const read = async <T extends KubeObject>(
-    about: readonly ClusterPod[],
     collection: Collection,
     fields: KeptKind["fields"],
   ): Promise<Observed<readonly T[]>> =>
-    about.length === 0 ? { state: "absent" } : list<T>(api, collection, fields, signal);
-  const probed = pods.filter(followsCore);
-  const [budgets, services, nodes, statefulSets] = await Promise.all([
-    read<Budget>(
-      pods,
-      { apiVersion: "policy/v1", kind: "PodDisruptionBudget", ...scopeOf(pods) },
-      kept.budget,
-    ),
-    read<Service>(pods, { apiVersion: "v1", kind: "Service", ...scopeOf(pods) }, kept.service),
-    read(pods, { apiVersion: "v1", kind: "Node", labelSelector: zoneLabel }, kept.node),
-    read<Workload>(
-      probed,
-      { apiVersion: "apps/v1", kind: "StatefulSet", ...scopeOf(probed) },
-      kept.statefulSet,
-    ),
+    pods.length === 0 ? { state: "absent" } : list<T>(api, collection, fields, signal);
+  const [budgets, services, nodes] = await Promise.all([
+    read<Budget>({ apiVersion: "policy/v1", kind: "PodDisruptionBudget", ...scopeOf(pods) }, kept.budget),
+    read<Service>({ apiVersion: "v1", kind: "Service", ...scopeOf(pods) }, kept.service),
+    read<ClusterNode>({ apiVersion: "v1", kind: "Node" }, kept.node),
   ]);
-  return { budgets, services, nodes, statefulSets };
+  return { budgets, services, nodes };
 }

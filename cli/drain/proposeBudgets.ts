@@ -2,17 +2,30 @@ import { createHash } from "node:crypto";
 import { labels } from "../../lib/contract/names.ts";
 import { type ClusterPod, objectKey } from "../../lib/kube/KubeObject.ts";
 import { type LabelSelector, matchesSelector } from "../../lib/kube/matchesSelector.ts";
-import { type Coverage, isOperators, selects } from "./Coverage.ts";
-import type { DrainNetwork, Member } from "./DrainNetwork.ts";
+import { listManagers, managerOf } from "../findings/safeChanges.ts";
+import type { Margin } from "../network/Margin.ts";
+import { isMissing } from "../network/Network.ts";
+import {
+  allowances,
+  countKept,
+  countSelected,
+  type Coverage,
+  isOperators,
+  listBudgets,
+  selects,
+} from "./Coverage.ts";
+import type { DrainNetwork, PodMember } from "./DrainNetwork.ts";
 import type { Budget } from "./observeDrain.ts";
 
 /** The budgets that a network should have: one in each namespace, for the validators that the operator's don't select. */
 export interface Proposal {
-  /** How many validators of a namespace may be down. 0: no budget that allows an eviction would be safe. */
+  /** How many validators of a namespace may go down now. 0: no budget that allows an eviction would be safe. */
   readonly limit: number;
   readonly budgets: readonly Budget[];
   /** Present budgets that select the same pods under another name. They must go, or no such pod can be evicted. */
   readonly conflicts: readonly Budget[];
+  /** Those among them that also protect other pods. */
+  readonly shared: readonly Budget[];
 }
 
 /** What a proposal must fit in with. */
@@ -76,8 +89,8 @@ function chooseSelector(
  * (getExpectedScale, Kubernetes 1.37), so a validator with its own StatefulSet would not be missed while it has no pod.
  */
 function budgetFor(
-  members: readonly Member[],
-  limit: number,
+  members: readonly PodMember[],
+  minAvailable: number,
   { budgets, pods }: Surroundings,
 ): Budget | undefined {
   const own = members.map(({ pod }) => pod);
@@ -92,7 +105,6 @@ function budgetFor(
     .digest("hex")
     .slice(0, 5)}`;
   const name = neighbors.length === 0 && !isTaken(usualName) ? usualName : uniqueName;
-  const minAvailable = Math.max(0, own.length - limit);
   return (
     selector && {
       apiVersion: "policy/v1",
@@ -105,31 +117,70 @@ function budgetFor(
 
 /**
  * The most generous budgets under which no drain takes more than the network can spare. A budget counts the pods of one
- * namespace, so all namespaces may use theirs at once. Undefined if labels don't tell the validators from other pods.
+ * namespace, so all namespaces may use theirs at once. Undefined if labels don't tell the validators from other pods,
+ * or if a selector might leave out an absent one. While a member may be missing, no budget keeps fewer than a present one.
  */
 export function proposeBudgets(
-  { margin }: DrainNetwork,
+  { mayLackPods, missing, proven, whole }: DrainNetwork,
   coverage: readonly Coverage[],
   around: Surroundings,
 ): Proposal | undefined {
   const fixed = coverage.filter(({ budgets }) => budgets.some(isOperators));
   const free = coverage.filter((one) => !fixed.includes(one)).flatMap(({ members }) => members);
   const groups = [...Map.groupBy(free, ({ pod }) => pod.metadata.namespace).values()];
-  const isSafe = (limit: number): boolean =>
-    !margin.lossWithin([...fixed, ...groups.map((own) => ({ keys: own.map(({ key }) => key), limit }))]);
-  let limit = 0;
-  while (limit < margin.spare && isSafe(limit + 1)) limit += 1;
-  const budgets = groups.flatMap((members) => budgetFor(members, limit, around) ?? []);
-  const conflicts = around.budgets.filter((one) => free.some(({ pod }) => selects(one, pod)));
-  return budgets.length < groups.length ? undefined : { limit, budgets, conflicts };
+  const limitBy = (margin: Margin, when: "now" | "whole"): number => {
+    const isSafe = (limit: number): boolean =>
+      !margin.lossWithin([
+        ...allowances(fixed, when),
+        ...groups.map((own) => ({ keys: own.map(({ key }) => key), limit })),
+      ]);
+    let limit = 0;
+    while (limit < margin.spare && isSafe(limit + 1)) limit += 1;
+    return limit;
+  };
+  const limit = limitBy(proven, "now");
+  const wholeLimit = limitBy(whole, "whole");
+  const absent = mayLackPods ? missing.filter(({ pod }) => !pod).length : 0;
+  const countOwn = (budget: Budget, own = free): number =>
+    own.filter(({ pod }) => selects(budget, pod)).length;
+  const conflicts = around.budgets.filter((one) => countOwn(one) > 0);
+  const shared = conflicts.filter(
+    (one) =>
+      Math.max(
+        countSelected(one, around.pods) - absent,
+        around.pods.filter((pod) => selects(one, pod)).length,
+      ) > countOwn(one),
+  );
+  const floors = mayLackPods || free.some(isMissing) ? conflicts.filter((one) => !shared.includes(one)) : [];
+  const budgets = groups.flatMap((own) => {
+    const kept = floors.filter((one) => countOwn(one, own) > 0).map((one) => countKept(one, around.pods));
+    const up = own.filter((member) => !isMissing(member));
+    return budgetFor(own, Math.max(0, up.length - limit, own.length - wholeLimit, ...kept), around) ?? [];
+  });
+  const mayOmit = absent > 0 && budgets.some(({ spec }) => spec?.selector?.matchExpressions);
+  return budgets.length < groups.length || mayOmit ? undefined : { limit, budgets, conflicts, shared };
 }
 
-/** A command line for a POSIX shell. Names and labels can't hold a quote. */
-export function describeProposal({ budgets, conflicts }: Proposal): string {
+/**
+ * Ends a sentence that says to apply the budgets, with a command line for a POSIX shell. The new budgets come first, so
+ * that no pod is ever without one. Names and labels can't hold a quote.
+ */
+export function describeProposal({ budgets, conflicts, shared }: Proposal): string {
   const [only, second] = budgets;
   const manifest = second ? { apiVersion: "v1", kind: "List", items: budgets } : only;
-  const deletions = conflicts.map(
-    ({ metadata }) => `kubectl -n ${metadata.namespace} delete pdb ${metadata.name}`,
-  );
-  return [`echo '${JSON.stringify(manifest)}' | kubectl apply -f -`, ...deletions].join(" && ");
+  const replaced = conflicts.filter((one) => !shared.includes(one));
+  const managed = replaced.filter((one) => managerOf(one));
+  const deletions = replaced
+    .filter((one) => !managed.includes(one))
+    .map(({ metadata }) => `kubectl -n ${metadata.namespace} delete pdb ${metadata.name}`);
+  const where = listManagers(shared) && ` in ${listManagers(shared)}`;
+  return [
+    shared.length > 0
+      ? `, and afterward take the validators out of the selector of ${listBudgets(shared)}${where}`
+      : "",
+    managed.length > 0
+      ? `, and afterward turn off the budgets in ${listManagers(managed)}, changing nothing else there (in SDF's chart, remove core.podDisruptionBudget)`
+      : "",
+    `: ${[`echo '${JSON.stringify(manifest)}' | kubectl apply -f -`, ...deletions].join(" && ")}`,
+  ].join("");
 }

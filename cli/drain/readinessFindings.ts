@@ -1,4 +1,3 @@
-import { annotations } from "../../lib/contract/names.ts";
 import { isSatisfied } from "../../lib/contract/QuorumSet.ts";
 import { type ClusterPod, objectKey } from "../../lib/kube/KubeObject.ts";
 import { readAgentOptions } from "../../lib/inject/agentOptions.ts";
@@ -7,14 +6,14 @@ import { findReadinessObstacle } from "../../lib/inject/readiness.ts";
 import { isInjected } from "../cluster/podContainers.ts";
 import type { Finding } from "../findings/Finding.ts";
 import { membersOf, type Workload } from "../rollout/observeOwner.ts";
-import type { DrainNetwork } from "./DrainNetwork.ts";
+import { inTurn, listManagers } from "../findings/safeChanges.ts";
+import type { Network } from "../network/Network.ts";
 import { followsCore } from "./observeDrain.ts";
 
 const obstacles = {
   mesh: {
     why: "its mesh's proxy would refuse the kubelet",
-    action:
-      "give Core's container a readiness probe for /core/healthz on the agent's port, or before each drain, cordon the node and run: kubectl stellar-peers rollout --restart --node NODE",
+    action: `${inTurn("give Core's container a readiness probe for /core/healthz on the agent's port")}; or before each drain, cordon the node and run: kubectl stellar-peers rollout --restart --node NODE`,
   },
   "earlier-agent": {
     why: "agents before 0.4.0 lack /core/healthz",
@@ -44,12 +43,13 @@ export function unprobedFindings(
 export function orderedFindings(
   sets: readonly Workload[],
   about: readonly ClusterPod[],
-  networks: readonly DrainNetwork[],
+  networks: readonly Network[],
 ): readonly Finding[] {
   const probed = new Set(about.filter(followsCore).map(objectKey));
-  const voters = new Map(networks.flatMap(({ members }) => members.map((one) => [objectKey(one.pod), one])));
+  const voters = new Map(networks.flatMap(({ members }) => members.map((one) => [one.name, one])));
   const ordered = sets.filter(
-    ({ spec }) => spec?.podManagementPolicy !== "Parallel" && (spec?.replicas ?? 1) > 1,
+    ({ kind, spec }) =>
+      kind === "StatefulSet" && spec?.podManagementPolicy !== "Parallel" && (spec?.replicas ?? 1) > 1,
   );
   const later = new Set(
     ordered.flatMap((set) => membersOf(set).slice(1)).map((name) => voters.get(name)?.key),
@@ -63,7 +63,8 @@ export function orderedFindings(
     // The key of a pod that does not exist yet is unknown, and looks like that of a validator outside the cluster.
     if (!isStuck && names.every((name) => voters.has(name))) return [];
     const detail = `StatefulSet ${objectKey(set)} is OrderedReady: it creates the other pods only when ${first} is Ready, which never happens ${isStuck ? "after a cold start, because" : "if"} its quorum needs them`;
-    const action = `delete the StatefulSet with --cascade=orphan and create it with podManagementPolicy: Parallel, or set the annotation ${annotations.readiness} to "false"`;
+    const manager = listManagers([set]);
+    const action = `delete the StatefulSet with --cascade=orphan, which keeps its pods, and create it again${manager && ` through ${manager}`} with the same template, podManagementPolicy Parallel and updateStrategy OnDelete`;
     return [{ severity: "note", code: "readiness-blocks-start", detail, action }];
   });
 }

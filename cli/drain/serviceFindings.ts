@@ -2,8 +2,8 @@ import type { ClusterPod, Service } from "../../lib/kube/KubeObject.ts";
 import { matchesSelector } from "../../lib/kube/matchesSelector.ts";
 import { type CorePorts, corePortsOf, portNames, standardPorts } from "../../lib/inject/corePorts.ts";
 import type { Finding } from "../findings/Finding.ts";
-import { isOperators } from "./Coverage.ts";
-import { listSome } from "./DrainNetwork.ts";
+import { listManagers, managerOf } from "../findings/safeChanges.ts";
+import { listSome } from "../status/plainWords.ts";
 
 const patch = JSON.stringify({ spec: { publishNotReadyAddresses: true } });
 
@@ -35,14 +35,20 @@ export function serviceFindings(services: readonly Service[]): readonly Finding[
   const closing = services.filter(({ spec }) => !spec?.publishNotReadyAddresses);
   return [...Map.groupBy(closing, ({ metadata }) => metadata.namespace)].map(([namespace, own]) => {
     const names = own.map(({ metadata }) => metadata.name ?? "");
-    const where = own.some(isOperators)
-      ? "patch it, or add a Service of your own if the operator undoes that"
-      : "set it in the manifest, or run";
+    const managers = listManagers(own);
+    const free = own
+      .filter((one) => !managerOf(one))
+      .map(({ metadata }) => metadata.name)
+      .join(" ");
+    const steps = [
+      managers && `set it in ${managers}; if there is no such setting, add a Service of your own`,
+      free && `set it in the manifest, or run: kubectl -n ${namespace} patch service ${free} -p '${patch}'`,
+    ];
     return {
       severity: "note",
       code: "peer-service-needs-ready",
       detail: `Service ${listSome(names.map((name) => `${namespace}/${name}`))}: without publishNotReadyAddresses, peers can't connect to Core while its pod is unready, as it is when the agent is down`,
-      action: `${where}: kubectl -n ${namespace} patch service ${names.join(" ")} -p '${patch}'`,
+      action: steps.filter(Boolean).join("; for the others, "),
     };
   });
 }

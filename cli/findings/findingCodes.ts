@@ -25,12 +25,25 @@ const kinds = {
     page: "troubleshooting.md#stellarpeernetworkstopped",
   },
   ...onPage(skipReasons, "reference.md#why-a-pod-gets-no-agent"),
+  "node-not-ready": {
+    meaning: "a node with validators is not Ready",
+    page: "troubleshooting.md#a-node-is-not-ready",
+    isCause: true,
+  },
+  "validator-absent": {
+    meaning: "a validator is stopped, or runs nowhere",
+    page: "troubleshooting.md#a-validator-is-absent",
+  },
+  "update-unsafe": {
+    meaning: "a StatefulSet's update can restart several validators at once",
+    page: "troubleshooting.md#a-node-drain-is-not-safe",
+  },
   "update-stuck": {
     meaning: "a StatefulSet's new template does not reach its pods",
     page: "rollout.md#roll-a-fix-into-a-stopped-network",
   },
   "validator-missing": {
-    meaning: "a StatefulSet lacks the pod of a validator",
+    meaning: "a workload lacks the pod of a validator",
     page: "troubleshooting.md#a-validator-has-no-pod",
     isCause: true,
     failure: "has no pod",

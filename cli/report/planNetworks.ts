@@ -8,6 +8,7 @@ import { describeCore, describeNetworkName, describeQuorum } from "../status/pla
 import { type AgentReport, isClosing } from "../status/readAgentReport.ts";
 import type { AgentStatus, Status } from "../status/Status.ts";
 import type { StatusObservation, StellarNode } from "../status/StatusObservation.ts";
+import { networksOf } from "../status/sightCores.ts";
 import { validatorFacts } from "./validatorFacts.ts";
 
 type Named = Pick<Peer, "cluster" | "namespace" | "name">;
@@ -118,10 +119,13 @@ type Member = readonly [network: string, Subject];
 
 /** Listed validators with their agents, then the pods that are not in the list. */
 function podMembers(
-  { agents: answers }: StatusObservation,
+  observation: StatusObservation,
   { agents, findings }: Status,
   peers: readonly Peer[],
 ): readonly Member[] {
+  const names = new Map(
+    networksOf(observation).flatMap(({ cores, name }) => cores.map((core) => [core.name, name])),
+  );
   const byPod = new Map(agents.map((agent) => [agent.pod, agent]));
   const apart = new Map(
     findings
@@ -138,14 +142,14 @@ function podMembers(
   const about = (pod: string): Omit<Subject, "peer"> => ({
     pod,
     agent: byPod.get(pod),
-    isForbidden: answers.get(pod)?.state === "forbidden",
+    isForbidden: observation.agents.get(pod)?.state === "forbidden",
     apart: apart.get(pod),
     failure: failures.get(pod),
     absence: absent.has(pod) ? "unlisted" : undefined,
   });
   const listed = peers.map((peer): Member => {
     const subject = about(podOf(peer) ?? "");
-    const network = peer.network || (subject.agent?.answers && subject.agent.network) || unknownNetwork;
+    const network = names.get(subject.pod ?? "") ?? (peer.network || unknownNetwork);
     return [peer.namespace === "" ? describeNetworkName(peer.network) : network, { peer, ...subject }];
   });
   const pods = new Set(listed.map(([, { pod }]) => pod));
@@ -154,9 +158,7 @@ function podMembers(
   );
   const unlisted = others.map((pod): Member => {
     const [namespace = "", name = ""] = pod.split("/");
-    const subject = about(pod);
-    const network = subject.agent?.answers ? subject.agent.network : undefined;
-    return [network ?? unknownNetwork, { peer: { namespace, name }, ...subject }];
+    return [names.get(pod) ?? unknownNetwork, { peer: { namespace, name }, ...about(pod) }];
   });
   return [...listed, ...unlisted];
 }

@@ -7,6 +7,7 @@ import type { InjectionSettings } from "../../lib/inject/injectionSettings.ts";
 import type { Installation } from "../cluster/Installation.ts";
 import type { Observed } from "../cluster/observe.ts";
 import type { DrainObservation } from "../drain/observeDrain.ts";
+import type { Workload } from "../rollout/observeOwner.ts";
 import type { MissingPods } from "./causes/missingPods.ts";
 import type { AgentAnswer } from "./observeAgents.ts";
 
@@ -45,7 +46,11 @@ export interface StatusObservation {
   readonly pods: Observed<readonly ClusterPod[]>;
   /** Pods that look like Core and have none of our labels. Absent if no search ran. */
   readonly unlabeledPods?: Observed<readonly ClusterPod[]>;
-  /** The pods that StatefulSets of validators lack. */
+  /** The StatefulSets and Deployments that could be read. */
+  readonly workloads?: readonly Workload[];
+  /** Why Deployments can't be listed. */
+  readonly deploymentsHidden?: string;
+  /** The pods that workloads of validators lack. */
   readonly missingPods?: Observed<readonly MissingPods[]>;
   /** The responses of these pods' agents, by `namespace/pod`. */
   readonly agents: ReadonlyMap<string, AgentAnswer>;

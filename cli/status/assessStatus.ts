@@ -8,9 +8,11 @@ import { judge } from "../findings/Verdict.ts";
 import type { AgentStatus, Status, StatusPart, WebhookStatus } from "./Status.ts";
 import { agentFindings } from "./agentFindings.ts";
 import { assessPods } from "./assessPods.ts";
+import { absentMembers } from "./causes/absentMembers.ts";
 import { coreCauses } from "./causes/coreCauses.ts";
 import { Cores } from "./causes/Cores.ts";
 import { foldConsequences } from "./causes/foldConsequences.ts";
+import { lostNodes } from "./causes/lostNodes.ts";
 import { missingPodFindings } from "./causes/missingPods.ts";
 import { withPublishedRevision } from "./deprecated.ts";
 import { namespaceFindings, namespaceStatuses, servedByOthers } from "./namespaceStatuses.ts";
@@ -19,6 +21,7 @@ import { provisioningFindings } from "./provisioning.ts";
 import { leadingPod, readLeader } from "./readLeader.ts";
 import { readList } from "./readList.ts";
 import type { StatusObservation } from "./StatusObservation.ts";
+import { updateFindings } from "./updateFindings.ts";
 
 /** Each injected pod with its agent's report, sorted by namespace and name. */
 export function agentStatuses(observation: StatusObservation): readonly AgentStatus[] {
@@ -101,7 +104,10 @@ export function assessStatus(observation: StatusObservation): Status {
     ...installationFindings(installations),
     ...(installations.state === "seen" ? sideBySideFindings(installations.value) : []),
     ...provisioningFindings(observation.provisioning ?? [], observation.onlyNamespace),
-    ...missingPodFindings(observation.missingPods),
+    ...lostNodes(observation, cores),
+    ...updateFindings(observation),
+    ...missingPodFindings(observation),
+    ...absentMembers(observation, cores),
     ...coreCauses(cores, observation.now),
     ...podFindings,
     ...listFindings,

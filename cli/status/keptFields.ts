@@ -1,13 +1,24 @@
-import { labels, prefix } from "../../lib/contract/names.ts";
-import { readList, readRecord } from "../../lib/contract/readFields.ts";
+import { annotations, labels, prefix } from "../../lib/contract/names.ts";
+import { readFields, readList, readRecord } from "../../lib/contract/readFields.ts";
 import { type KeptKind, keptMetadata } from "../../lib/kube/keepFields.ts";
 import { keepAgentVariables } from "../../lib/inject/changedSettings.ts";
+import { managerFields } from "../findings/safeChanges.ts";
 
 function keepOwnAnnotations(value: unknown): unknown {
   return Object.fromEntries(
     Object.entries(readRecord(value) ?? {}).filter(([name]) => name.startsWith(prefix)),
   );
 }
+
+/** A policy's refusal may be of any length. */
+function keepReplicaFailure(value: unknown): unknown {
+  return readList(value)
+    .map(readFields)
+    .filter(({ status, type }) => type === "ReplicaFailure" && status === "True")
+    .map(({ message, reason, type }) => ({ type, reason, message: String(message).slice(0, 500) }));
+}
+
+const keptConditions: ReadonlySet<unknown> = new Set(["PodScheduled", "Ready"]);
 
 const ports = { name: true, containerPort: true, hostPort: true, protocol: true } as const;
 
@@ -56,6 +67,7 @@ export const keptFields = {
         hostNetwork: true,
         os: true,
         nodeSelector: true,
+        topologySpreadConstraints: { topologyKey: true },
         securityContext: true,
         resources: true,
         overhead: true,
@@ -67,7 +79,7 @@ export const keptFields = {
         phase: true,
         podIPs: true,
         conditions: (value: unknown) =>
-          readList(value).filter((one) => readRecord(one)?.["type"] === "PodScheduled"),
+          readList(value).filter((one) => keptConditions.has(readRecord(one)?.["type"])),
         containerStatuses: containerStatus,
         initContainerStatuses: containerStatus,
       },
@@ -85,16 +97,30 @@ export const keptFields = {
       status: { phase: true },
     },
   },
-  StatefulSet: {
+  /** A StatefulSet or a Deployment. */
+  workload: {
     characters: 8 * 1024,
     fields: {
-      metadata: keptMetadata,
+      metadata: { ...keptMetadata, ...managerFields, generation: true },
       spec: {
         replicas: true,
         ordinals: true,
-        template: { metadata: { labels: { [labels.nodeType]: true } } },
+        podManagementPolicy: true,
+        updateStrategy: true,
+        template: {
+          metadata: {
+            labels: { [labels.nodeType]: true, [labels.injected]: true },
+            annotations: { [annotations.readiness]: true },
+          },
+        },
       },
-      status: { replicas: true, observedGeneration: true },
+      status: {
+        replicas: true,
+        readyReplicas: true,
+        observedGeneration: true,
+        updateRevision: true,
+        conditions: keepReplicaFailure,
+      },
     },
   },
   StellarNode: {

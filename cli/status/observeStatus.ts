@@ -6,13 +6,14 @@ import type { DroppedObject } from "../../lib/kube/ObjectFilter.ts";
 import type { Clock } from "../../lib/runtime/Clock.ts";
 import type { ClusterPod, ConfigMap, KubeObject } from "../../lib/kube/KubeObject.ts";
 import { chooseInstallation, deployedSettings } from "../cluster/Installation.ts";
-import { observe, type Observed } from "../cluster/observe.ts";
+import { observe, type Observed, seenItems } from "../cluster/observe.ts";
 import { observeInstallations } from "../cluster/observeInstallations.ts";
 import type { ClusterApi } from "../cluster/openCluster.ts";
 import type { PodAsker } from "../cluster/PodAsker.ts";
 import { observeDrain } from "../drain/observeDrain.ts";
 import { observeLinks } from "../link/observeLinks.ts";
-import { observeMissingPods, type StatefulSet } from "./causes/missingPods.ts";
+import type { Workload } from "../rollout/observeOwner.ts";
+import { observeMissingPods } from "./causes/missingPods.ts";
 import { CoreSearch } from "./CoreSearch.ts";
 import { keptFields } from "./keptFields.ts";
 import { observeAgents } from "./observeAgents.ts";
@@ -97,11 +98,8 @@ class StatusReader {
     );
   }
 
-  statefulSets(): Promise<Observed<readonly StatefulSet[]>> {
-    return this.all(
-      { apiVersion: "apps/v1", kind: "StatefulSet", ...this.#scope },
-      { keep: keptFields.StatefulSet },
-    );
+  workloads(kind: "StatefulSet" | "Deployment"): Promise<Observed<readonly Workload[]>> {
+    return this.all({ apiVersion: "apps/v1", kind, ...this.#scope }, { keep: keptFields.workload });
   }
 
   copies(name: string): Promise<Observed<readonly ConfigMap[]>> {
@@ -151,7 +149,8 @@ export async function observeStatus(api: ClusterApi, question: StatusQuestion): 
     kind: "EndpointSlice",
     labelSelector: discoverySelector,
   };
-  const statefulSets = await reader.statefulSets();
+  const statefulSets = await reader.workloads("StatefulSet");
+  const deployments = await reader.workloads("Deployment");
   const pods = await reader.pods();
   const unlabeledPods = await search.find(api, { namespace, now: clock.now() }, signal);
   const { lease, ...renewal } = await reader.lease(peersLease, peersNamespace);
@@ -178,7 +177,9 @@ export async function observeStatus(api: ClusterApi, question: StatusQuestion): 
     copies: await reader.copies(peersConfigMap),
     pods,
     unlabeledPods,
-    missingPods: await observeMissingPods(api, { statefulSets, namespaces, pods }, signal),
+    workloads: [...seenItems(statefulSets), ...seenItems(deployments)],
+    ...(deployments.state === "unknown" && { deploymentsHidden: deployments.detail }),
+    missingPods: await observeMissingPods(api, { statefulSets, deployments, namespaces, pods }, signal),
     agents: await observeAgents(api, pods.state === "seen" ? pods.value : [], signal, question.asker),
     links: await observeLinks(api, installation, signal),
     provisioning: await observeProvisioning(api, installation, signal),

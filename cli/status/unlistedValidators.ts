@@ -168,7 +168,7 @@ export function unlistedValidators(
       .filter(({ cluster }) => cluster === undefined)
       .map(({ namespace, name }) => `${namespace}/${name}`),
     ...pods.map(objectKey),
-    ...missingPodFindings(observation.missingPods).flatMap(({ pod }) => pod ?? []),
+    ...missingPodFindings(observation).flatMap(({ pod }) => pod ?? []),
   ]);
   const nodes = (discoverySource === "endpointslices" ? [] : active).filter(
     ({ metadata: { namespace, name = "" } }) =>

@@ -1,14 +1,14 @@
-import { type Peer, podsOfNode } from "../../../lib/contract/Peer.ts";
+import type { Peer } from "../../../lib/contract/Peer.ts";
 import { type ClusterPod, objectKey } from "../../../lib/kube/KubeObject.ts";
 import { seenItems } from "../../cluster/observe.ts";
 import { reportsOf } from "../peeringFindings.ts";
 import type { AgentReport, ReportedPeer } from "../readAgentReport.ts";
 import type { StatusObservation } from "../StatusObservation.ts";
+import { type Absent, nameAbsent, type Network } from "../../network/Network.ts";
+import { networksOf, peerNamer } from "../sightCores.ts";
 
-/** The namespace of `namespace/pod`. */
-export function namespaceOf(pod: string): string {
-  return pod.split("/")[0] ?? "";
-}
+/** Cores of one network, by `namespace/pod`. */
+export type Group = readonly (readonly [pod: string, report: AgentReport])[];
 
 /** A planned peer that a Core is not connected to. */
 export interface Lack {
@@ -24,47 +24,34 @@ export class Cores {
   readonly pods: ReadonlyMap<string, ClusterPod>;
   readonly reports: ReadonlyMap<string, AgentReport>;
   readonly lacks: readonly Lack[];
-  readonly #entries: ReadonlyMap<string, Peer>;
-  /** A key may be in use on several networks. */
-  readonly #podsByKey = new Map<string, Set<string>>();
-  readonly #withKey = new Set<string>();
+  readonly networks: readonly Network[];
 
   constructor(observation: StatusObservation, peers: readonly Peer[]) {
     this.pods = new Map(seenItems(observation.pods).map((pod) => [objectKey(pod), pod]));
     this.reports = reportsOf(observation);
-    this.#entries = new Map(peers.map((peer) => [`${peer.namespace} ${peer.peerString}`, peer]));
+    this.networks = networksOf(observation);
+    const nameOf = peerNamer(peers, this.pods);
     this.lacks = [...this.reports].flatMap(([pod, report]) =>
       report.peers
         .filter(({ planned, state }) => planned && state !== "connected")
-        .map((peer) => ({ pod, peer, target: this.#nameOf(peer) })),
+        .map((peer) => ({ pod, peer, target: nameOf(peer) })),
     );
-    for (const [pod, report] of this.reports) {
-      this.#addKey(report.trust?.nodeId ?? report.nodeId, pod);
-      for (const peer of report.peers) this.#addKey(peer.nodeId, this.#nameOf(peer));
-    }
   }
 
-  /** The pod whose Core has this key, preferably in one of these namespaces. */
-  podOfKey(key: string, namespaces: ReadonlySet<string>): string | undefined {
-    const pods = [...(this.#podsByKey.get(key) ?? [])];
-    return pods.find((pod) => namespaces.has(namespaceOf(pod))) ?? pods[0];
+  /** The Cores of a network whose agents answer. */
+  reportsIn({ cores }: Network): Group {
+    return cores.flatMap(({ name }) => {
+      const report = this.reports.get(name);
+      return report ? [[name, report] as const] : [];
+    });
   }
 
-  isKeyKnown(pod: string): boolean {
-    return this.#withKey.has(pod);
-  }
-
-  #addKey(key: string | undefined, pod: string): void {
-    if (key === undefined) return;
-    this.#podsByKey.set(key, (this.#podsByKey.get(key) ?? new Set<string>()).add(pod));
-    this.#withKey.add(pod);
-  }
-
-  #nameOf({ cluster, name, namespace, peerString }: ReportedPeer): string {
-    if (namespace === "") return peerString;
-    if (cluster !== undefined) return `${cluster}/${namespace}/${name}`;
-    const listed = this.#entries.get(`${namespace} ${peerString}`)?.pod;
-    const pod = listed ?? podsOfNode(name).find((one) => this.pods.has(`${namespace}/${one}`)) ?? name;
-    return `${namespace}/${pod}`;
+  /** Agents before 0.4.0 name no members, which leaves the planned peers that the group's Cores lack. */
+  absentFrom(network: Network, group: Group, down: ReadonlySet<string>): Absent {
+    if (network.members.length > 0) return nameAbsent(network, down);
+    const own = new Set(group.map(([pod]) => pod));
+    const lacked = this.lacks.filter(({ pod }) => own.has(pod)).map(({ target }) => target);
+    const stopped = network.cores.map(({ name }) => name).filter((name) => down.has(name));
+    return { missing: [...new Set([...stopped, ...lacked])].toSorted(), unseen: [] };
   }
 }

@@ -11,7 +11,8 @@ import { findCoreObstacle } from "../../cluster/podObstacles.ts";
 import type { Finding } from "../../findings/Finding.ts";
 import { countCores, describeSince, listSome } from "../plainWords.ts";
 import type { AgentReport } from "../readAgentReport.ts";
-import { type Cores, type Lack, namespaceOf } from "./Cores.ts";
+import { namespaceOf } from "../../network/Sighting.ts";
+import type { Cores, Lack } from "./Cores.ts";
 
 type Cause = Pick<Finding, "action" | "code" | "detail">;
 

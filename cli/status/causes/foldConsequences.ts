@@ -7,10 +7,18 @@ import { findingCodes } from "../../findings/findingCodes.ts";
 import { countCores, listSome } from "../plainWords.ts";
 import { isRefused } from "../refusalFindings.ts";
 import type { StatusObservation } from "../StatusObservation.ts";
+import { namespaceOf } from "../../network/Sighting.ts";
+import { inTurn } from "../../findings/safeChanges.ts";
+import { mayHearOutside } from "../../network/Network.ts";
 import { peerPortStep } from "./coreCauses.ts";
-import { type Cores, type Lack, namespaceOf } from "./Cores.ts";
+import type { Cores, Lack } from "./Cores.ts";
 import { quorumFinding, type QuorumRisk, quorumRisks } from "./quorumRisks.ts";
 import { stoppedNetworks } from "./stoppedNetworks.ts";
+
+/** The pods that a cause takes out of their network. */
+function victimsOf({ affects = [], pod }: Finding): readonly string[] {
+  return pod === undefined ? affects : [pod];
+}
 
 /** Each pod's first cause. A Core that is booting, or that the agent can't use, has no better one than its health. */
 function causesIn(findings: readonly Finding[], { reports }: Cores): ReadonlyMap<string, Finding> {
@@ -20,7 +28,9 @@ function causesIn(findings: readonly Finding[], { reports }: Cores): ReadonlyMap
     ...findings.filter(({ code }) => findingCodes[code].isCause),
     ...findings.filter(isWaiting),
   ];
-  return new Map(causes.toReversed().flatMap((cause) => (cause.pod ? [[cause.pod, cause] as const] : [])));
+  return new Map(
+    causes.toReversed().flatMap((cause) => victimsOf(cause).map((pod) => [pod, cause] as const)),
+  );
 }
 
 function connectStep(pod: string, lacks: readonly Lack[], { pods }: Cores): string {
@@ -28,7 +38,7 @@ function connectStep(pod: string, lacks: readonly Lack[], { pods }: Cores): stri
     return "these peers answer but are refused; another finding for this pod says why";
   const live = pods.get(pod);
   if (live && agentVariable(live, agentVariables.reload.variable) === "off")
-    return `its agent only reports: set the annotation ${annotations.reload}, or the chart's agent.reload, to auto, then run kubectl stellar-peers rollout --restart`;
+    return `its agent only reports: set the chart's agent.reload to auto, then run kubectl stellar-peers rollout --restart; or ${inTurn(`set the annotation ${annotations.reload}`)}`;
   return `see that these Cores run; ${peerPortStep}: kubectl -n ${namespaceOf(pod)} get networkpolicies`;
 }
 
@@ -50,10 +60,13 @@ function unconnectedFinding(pod: string, lacks: readonly Lack[], cores: Cores): 
 function withEffects(cause: Finding, lacks: readonly Lack[], risks: readonly QuorumRisk[]): Finding {
   const lacking = new Set(lacks.map(({ pod }) => pod));
   const endangered = new Set(risks.flatMap(({ pods }) => pods));
-  const affects = [...new Set([...lacking, ...endangered])].toSorted();
+  const { affects: silent = [] } = cause;
+  const subject = silent.length > 1 ? "they are missing as peers" : "it is missing as a peer";
+  const affects = [...new Set([...silent, ...lacking, ...endangered])].toSorted();
   if (affects.length === 0) return cause;
   const effects = [
-    ...(lacking.size > 0 ? [`it is missing as a peer of ${countCores(lacking.size)}`] : []),
+    ...(silent.length > 0 ? [`no agent answers in ${listSome(silent)}`] : []),
+    ...(lacking.size > 0 ? [`${subject} of ${countCores(lacking.size)}`] : []),
     ...(endangered.size > 0 ? [`one more failure would stop ${countCores(endangered.size)}`] : []),
   ];
   return { ...cause, affects, effects };
@@ -73,7 +86,7 @@ export function foldConsequences(
   const down = new Set(causes.keys());
   const stopped = stoppedNetworks(observation, cores, down);
   const stuck = new Set(stopped.flatMap(({ affects = [] }) => affects));
-  const risks = quorumRisks(cores, down);
+  const risks = cores.networks.flatMap((network) => quorumRisks(network, cores, down));
   const isExplained = ({ missing }: QuorumRisk): boolean =>
     missing.length > 0 && missing.every((pod) => down.has(pod));
   const lacks = cores.lacks.filter(({ pod }) => !down.has(pod));
@@ -86,17 +99,27 @@ export function foldConsequences(
     cores.reports.get(pod)?.core.reason === "isolated" &&
     !unexplained.has(pod) &&
     lacks.some((lack) => lack.pod === pod);
-  // The list has only pods, so agents take a validator without one for an outside one.
-  const incomplete = new Set(
-    findings.flatMap(({ code, pod = "" }) => (code === "validator-missing" ? namespaceOf(pod) : [])),
+  // Agents take a validator that is down or has no pod for an outside one.
+  const enclosed = new Set(
+    cores.networks.filter((one) => !mayHearOutside(one)).flatMap((one) => one.cores.map(({ name }) => name)),
   );
   const kept = findings.flatMap((finding): readonly Finding[] => {
     const { code, pod = "" } = finding;
-    if (causes.get(pod) === finding) {
-      const own = risks.filter((risk) => isExplained(risk) && risk.missing.includes(pod));
-      return [withEffects(finding, lacksOf.get(pod) ?? [], own)];
+    const victims = victimsOf(finding).filter((one) => causes.get(one) === finding);
+    if (victims.length > 0) {
+      const own = risks.filter(
+        (risk) => isExplained(risk) && risk.missing.some((one) => victims.includes(one)),
+      );
+      return [
+        withEffects(
+          finding,
+          victims.flatMap((one) => lacksOf.get(one) ?? []),
+          own,
+        ),
+      ];
     }
-    if (code === "quorum-through-siblings" && incomplete.has(namespaceOf(pod))) return [];
+    if (causes.get(pod)?.code === "node-not-ready") return [];
+    if (code === "quorum-through-siblings" && enclosed.has(pod)) return [];
     if (code === "no-peers-planned" && causes.get(pod)?.code === "passphrase-differs") return [];
     return code === "core-not-healthy" && (down.has(pod) || stuck.has(pod) || isLeftAlone(pod))
       ? []

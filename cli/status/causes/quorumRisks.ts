@@ -1,8 +1,8 @@
 import { countQuorumSet, isAtRisk } from "../../../lib/contract/status/Quorum.ts";
 import type { Finding } from "../../findings/Finding.ts";
 import { listSome } from "../plainWords.ts";
-import type { Cores } from "./Cores.ts";
-import { findAbsent, type Group } from "./findAbsent.ts";
+import type { Network } from "../../network/Network.ts";
+import type { Cores, Group } from "./Cores.ts";
 
 /** Healthy Cores that one more failure would stop, and that lack the same validators. */
 export interface QuorumRisk {
@@ -12,22 +12,26 @@ export interface QuorumRisk {
   readonly missing: readonly string[];
 }
 
-function riskOf(group: Group, cores: Cores, down: ReadonlySet<string>): QuorumRisk {
+function riskOf(network: Network, group: Group, cores: Cores, down: ReadonlySet<string>): QuorumRisk {
   const quorum = group[0]?.[1].quorum ?? {};
   const { agree = 0 } = quorum;
   const size = countQuorumSet(quorum);
-  const missing = agree === size ? [] : findAbsent(group, cores, down).missing;
+  const missing = agree === size ? [] : cores.absentFrom(network, group, down).missing;
   return { pods: group.map(([pod]) => pod), agree, size, missing };
 }
 
-export function quorumRisks(cores: Cores, down: ReadonlySet<string>): readonly QuorumRisk[] {
-  const atRisk = [...cores.reports].filter(
-    ([, { core, quorum }]) => core.verdict === "healthy" && quorum && isAtRisk(quorum),
+export function quorumRisks(
+  network: Network,
+  cores: Cores,
+  down: ReadonlySet<string>,
+): readonly QuorumRisk[] {
+  const atRisk = cores
+    .reportsIn(network)
+    .filter(([, { core, quorum }]) => core.verdict === "healthy" && quorum && isAtRisk(quorum));
+  const groups = Map.groupBy(atRisk, ([, { quorum = {}, trust }]) =>
+    JSON.stringify([quorum.agree, countQuorumSet(quorum), trust?.missing.toSorted()]),
   );
-  const groups = Map.groupBy(atRisk, ([, { coreNetwork, quorum = {}, trust }]) =>
-    JSON.stringify([coreNetwork, quorum.agree, countQuorumSet(quorum), trust?.missing.toSorted()]),
-  );
-  return [...groups.values()].map((group) => riskOf(group, cores, down));
+  return [...groups.values()].map((group) => riskOf(network, group, cores, down));
 }
 
 /** A warning, or a note if nobody is missing: then the quorum set itself tolerates no failure. */

@@ -4,8 +4,8 @@ import type { Finding } from "../../findings/Finding.ts";
 import { countCores, describeSince, listSome } from "../plainWords.ts";
 import type { AgentReport } from "../readAgentReport.ts";
 import type { StatusObservation } from "../StatusObservation.ts";
-import type { Cores } from "./Cores.ts";
-import { findAbsent, type Group } from "./findAbsent.ts";
+import type { Absent } from "../../network/Network.ts";
+import type { Cores, Group } from "./Cores.ts";
 
 /** A Core that never closed a ledger says `Joining SCP` once it has waited 35 s for one (recorded, 27.1.0). */
 function isWaiting({ core: { ledgerAgeSeconds, state = "" } }: AgentReport): boolean {
@@ -43,10 +43,14 @@ function isStopped(group: Group, cores: Cores, down: ReadonlySet<string>): boole
   return isConnected || lacked.every((pod) => own.has(pod) || down.has(pod));
 }
 
-function stoppedFinding(group: Group, cores: Cores, down: ReadonlySet<string>, now: number): Finding {
+function stoppedFinding(
+  group: Group,
+  { missing, unseen }: Absent,
+  down: ReadonlySet<string>,
+  now: number,
+): Finding {
   const { coreNetwork = "", network = coreNetwork } = group[0]?.[1] ?? {};
   const closed = lastClose(group, now);
-  const { missing, unseen } = findAbsent(group, cores, down);
   const detail = [
     `network ${network} has closed no ledger ${closed === undefined ? "yet" : `since ${describeSince(closed, now)}`}`,
     `it is stuck on ${countCores(group.length)} here`,
@@ -70,11 +74,12 @@ export function stoppedNetworks(
   cores: Cores,
   down: ReadonlySet<string>,
 ): readonly Finding[] {
-  const answering = [...cores.reports].filter(([, { coreNetwork }]) => coreNetwork !== undefined);
-  return [...Map.groupBy(answering, ([, { coreNetwork }]) => coreNetwork).values()].flatMap((all) => {
+  return cores.networks.flatMap((network) => {
+    const all = cores.reportsIn(network).filter(([, { coreNetwork }]) => coreNetwork !== undefined);
     // A Core that its peers can't reach may still close ledgers.
     const isClosing = all.some(([pod, report]) => down.has(pod) && report.core.verdict === "healthy");
     const group = all.filter(([pod]) => !down.has(pod));
-    return !isClosing && isStopped(group, cores, down) ? [stoppedFinding(group, cores, down, now)] : [];
+    if (isClosing || !isStopped(group, cores, down)) return [];
+    return [stoppedFinding(group, cores.absentFrom(network, group, down), down, now)];
   });
 }

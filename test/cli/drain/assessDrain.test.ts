@@ -270,9 +270,11 @@ it("an OrderedReady StatefulSet with readiness is noted if its first pod needs t
     { podManagementPolicy = "OrderedReady", readiness = true, pods = 4 } = {},
   ) => {
     const metadata = { namespace: "stellar", name: "v" };
-    const statefulSets = seen({ metadata, spec: { replicas: 4, podManagementPolicy } } as Workload);
+    const workloads = [
+      { kind: "StatefulSet", metadata, spec: { replicas: 4, podManagementPolicy } } as Workload,
+    ];
     const running = names.slice(0, pods).map((name) => validator(name, { readiness }));
-    return assess(drainFleet(running, set, { statefulSets })).found.includes("readiness-blocks-start");
+    return assess({ ...drainFleet(running, set), workloads }).found.includes("readiness-blocks-start");
   };
   assert.equal(isNoted(), true);
   assert.equal(isNoted(undefined, { pods: 1 }), true, "it is stuck already");

@@ -4,7 +4,12 @@ import { labels, names } from "../../../lib/contract/names.ts";
 import type { QuorumSet } from "../../../lib/contract/QuorumSet.ts";
 import { agentVariables } from "../../../lib/contract/settings/agentVariables.ts";
 import { type ClusterPod, objectKey } from "../../../lib/kube/KubeObject.ts";
-import { agentAnswer, statusObservation } from "../../../testkit/fixtures/statusObservation.ts";
+import {
+  agentAnswer,
+  namespaceObject,
+  statusObservation,
+} from "../../../testkit/fixtures/statusObservation.ts";
+import { installation } from "../../../testkit/fixtures/installation.ts";
 
 interface PodOptions {
   readonly namespace?: string;
@@ -44,11 +49,17 @@ export function drainFleet(
     const { name: nodeId = "" } = pod.metadata;
     const quorumSet = typeof sets === "function" ? sets(nodeId) : sets;
     const trust = quorumSet && { trust: { nodeId, quorumSet, missing: [] } };
-    return [objectKey(pod), agentAnswer("", { peers: [], ...trust })] as const;
+    return [objectKey(pod), agentAnswer("", { peers: [], coreNetwork: "testnet", ...trust })] as const;
   });
   return statusObservation({
     pods: seen(...pods),
     agents: new Map(agents),
-    drain: { budgets: seen(), services: seen(), nodes: seen(), statefulSets: seen(), ...drain },
+    installations: seen(installation({ environment: { AGENT_READINESS: "true" } })),
+    namespaces: seen(
+      ...[...new Set(pods.map(({ metadata }) => metadata.namespace ?? ""))].map((name) =>
+        namespaceObject(name),
+      ),
+    ),
+    drain: { budgets: seen(), services: seen(), nodes: seen(), ...drain },
   });
 }
