@@ -19,7 +19,7 @@ function fold(findings: readonly Finding[]): { readonly shown: readonly Finding[
   const others = findings.filter((one) => !shown.includes(one));
   const pods = [...new Set(others.flatMap(({ pod }) => pod ?? []))];
   const what =
-    alike.size > maxListed || pods.length === 0 ? `${others.length} more (see -o wide)` : "the same";
+    alike.size > maxListed || pods.length === 0 ? `${others.length} more (-o json has all)` : "the same";
   return { shown, rest: pods.length > 0 ? `${what} for ${listPods(pods)}` : what };
 }
 

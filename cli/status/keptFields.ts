@@ -41,6 +41,7 @@ const container = {
   env: keepAgentVariables,
   resources: true,
   restartPolicy: true,
+  securityContext: true,
   readinessProbe: { httpGet: { path: true } },
 } as const;
 
@@ -65,6 +66,8 @@ export const keptFields = {
         nodeName: true,
         restartPolicy: true,
         hostNetwork: true,
+        hostPID: true,
+        shareProcessNamespace: true,
         os: true,
         nodeSelector: true,
         topologySpreadConstraints: { topologyKey: true },

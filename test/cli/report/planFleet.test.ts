@@ -70,10 +70,7 @@ describe("a fleet for the page", () => {
     assert.equal(verdict, "unknown");
     assert.deepEqual(
       networks.map(({ name, validators }) => [name, validators.map(({ core, state }) => `${state} ${core}`)]),
-      [
-        ["network unknown", ["unknown access denied"]],
-        ["testnet", ["healthy healthy"]],
-      ],
+      [["testnet", ["unknown access denied", "healthy healthy"]]],
     );
   });
 

@@ -85,7 +85,10 @@ describe("the list", () => {
     const { findings, sources } = assessStatus(statusObservation({ stellarNodes }));
     assert.deepEqual(
       findings.map(({ code, detail }) => `${code} ${detail}`),
-      ["validator-not-listed StellarNode validators/gamma"],
+      [
+        "validator-not-listed StellarNode validators/gamma",
+        "validator-absent StellarNode validators/delta is suspended",
+      ],
     );
     assert.equal(sources.validators, 2);
     assert.deepEqual(codes({ stellarNodes, discoverySource: "endpointslices" }), []);

@@ -13,8 +13,9 @@ describe("a status of 240 validators", () => {
     const text = renderStatus(status);
     const silent = status.findings.filter(({ code }) => code === "agent-unreachable").length;
     assert.ok(silent > 10);
-    const names = "partners/core-027-0, partners/core-104-0, partners/core-181-0";
-    assert.ok(text.includes(`\n  ${silent} pods: ${names} and ${silent - 3} more\n`), text.slice(0, 2_000));
+    const names = "partners/core-104-0, partners/core-181-0, validators/core-005-0";
+    const lines = `  partners/core-027-0: no route to host\n  the same for ${silent - 1} pods: ${names} and ${silent - 4} more\n`;
+    assert.ok(text.includes(lines), text.slice(0, 2_000));
     const wide = renderStatus(status, { wide: true });
     for (const { detail } of status.findings) assert.ok(wide.includes(detail), detail);
   });
