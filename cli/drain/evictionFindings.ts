@@ -56,8 +56,9 @@ function adviseReturn({ missing }: DrainNetwork): string {
 }
 
 /** How to get the right budgets. A command stands last, so that it can be copied. */
-function adviseBudgets({ around, coverage, network }: Evictions): string {
-  const proposal = proposeBudgets(network, coverage, around);
+function adviseBudgets(given: Evictions): string {
+  const { around, coverage, network } = given;
+  const proposal = proposeBudgets(network, coverage, around, findLeaks(given, network.members).length > 0);
   const isDegraded = network.missing.length > 0;
   if (!proposal)
     return isDegraded
@@ -81,8 +82,11 @@ function isOpen({ limits }: Coverage): boolean {
   return limits.whole > 0 || limits.ready > 0;
 }
 
-function findLeaks({ coverage, risks }: Evictions): readonly Leak[] {
-  const open = coverage.filter(isOpen).flatMap(({ members }) => members);
+/** `open` are the members that a drain can evict. */
+function findLeaks(
+  { coverage, risks }: Evictions,
+  open: readonly PodMember[] = coverage.filter(isOpen).flatMap(({ members }) => members),
+): readonly Leak[] {
   const early = open.filter(({ pod }) => !followsCore(pod));
   const losing = open.filter((member) => risks.get(member)?.action !== undefined);
   const { action = "", why } = (losing[0] && risks.get(losing[0])) ?? {};
@@ -121,7 +125,8 @@ function unsafeFindings(given: Evictions): Finding[] {
   const faults: Omit<Leak, "members">[] = [];
   const lax = lossWith("now", []) && listSome(coverage.filter(isOpen).map(describeCoverage));
   if (lax && whole.spare === 0) faults.push({ reason: lax, action: growthAdvice });
-  else faults.push(...leaks, ...(lax ? [{ reason: lax, action: adviseBudgets(given) }] : []));
+  else if (lax) faults.push(...findLeaks(given, members), { reason: lax, action: adviseBudgets(given) });
+  else faults.push(...leaks);
   if (faults.length === 0)
     faults.push({
       reason: `the budget still counts ${listMembers(members.filter(isMissing))} as Ready`,
@@ -155,7 +160,11 @@ function adviseBlocked(given: Evictions, blocked: readonly Coverage[], isUnsafe:
   const canOpen =
     shut.some(({ budgets }) => !budgets.some(isOperators) && (budgets.length > 1 || !mayLackPods)) &&
     (proposeBudgets(network, coverage, around)?.limit ?? 0) > 0;
-  return canOpen ? adviseBudgets(given) : moveFirst;
+  if (!canOpen) return moveFirst;
+  const [leak] = findLeaks(given, members);
+  return leak
+    ? `keep the budget while ${leak.reason}; ${leak.action}; then run this again`
+    : adviseBudgets(given);
 }
 
 function blockedFindings(given: Evictions, isUnsafe: boolean): Finding[] {

@@ -118,12 +118,14 @@ function budgetFor(
 /**
  * The most generous budgets under which no drain takes more than the network can spare. A budget counts the pods of one
  * namespace, so all namespaces may use theirs at once. Undefined if labels don't tell the validators from other pods,
- * or if a selector might leave out an absent one. While a member may be missing, no budget keeps fewer than a present one.
+ * or if a selector might leave out an absent one. While a member or a readiness probe may be missing, no budget keeps
+ * fewer than a present one.
  */
 export function proposeBudgets(
   { mayLackPods, missing, proven, whole }: DrainNetwork,
   coverage: readonly Coverage[],
   around: Surroundings,
+  lacksProbes = false,
 ): Proposal | undefined {
   const fixed = coverage.filter(({ budgets }) => budgets.some(isOperators));
   const free = coverage.filter((one) => !fixed.includes(one)).flatMap(({ members }) => members);
@@ -151,7 +153,10 @@ export function proposeBudgets(
         around.pods.filter((pod) => selects(one, pod)).length,
       ) > countOwn(one),
   );
-  const floors = mayLackPods || free.some(isMissing) ? conflicts.filter((one) => !shared.includes(one)) : [];
+  const floors =
+    lacksProbes || mayLackPods || free.some(isMissing)
+      ? conflicts.filter((one) => !shared.includes(one))
+      : [];
   const budgets = groups.flatMap((own) => {
     const kept = floors.filter((one) => countOwn(one, own) > 0).map((one) => countKept(one, around.pods));
     const up = own.filter((member) => !isMissing(member));

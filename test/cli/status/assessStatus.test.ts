@@ -91,7 +91,7 @@ describe("the list", () => {
       ],
     );
     assert.equal(sources.validators, 2);
-    assert.deepEqual(codes({ stellarNodes, discoverySource: "endpointslices" }), []);
+    assert.deepEqual(codes({ stellarNodes, discoverySource: "endpointslices" }), ["note validator-absent"]);
     assert.deepEqual(codes({ stellarNodes: absent }), []);
   });
 
