@@ -7,14 +7,14 @@ metadata:
   labels:
     peer-discovery.stellar.org/injection: enabled
 ---
-# The network can spare one validator. The budget counts Ready pods.
+# The network needs three Ready pods. maxUnavailable would allow an eviction even after a validator is scaled away.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
   name: validators
   namespace: node-drains
 spec:
-  maxUnavailable: 1
+  minAvailable: 3
   selector:
     matchLabels:
       stellar.org/node-type: Validator
@@ -45,6 +45,9 @@ spec:
   replicas: 4
   # No Core gets synced alone, so no pod may wait for another.
   podManagementPolicy: Parallel
+  # A new template restarts nothing. Then run: kubectl stellar-peers rollout --restart=outdated
+  updateStrategy:
+    type: OnDelete
   selector:
     matchLabels:
       app: validator
@@ -57,15 +60,10 @@ spec:
         # The pod is Ready only while its Core is healthy.
         peer-discovery.stellar.org/readiness: "true"
     spec:
+      # Add the same for topology.kubernetes.io/zone only if every node has that label. Otherwise nothing is spread.
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
-          whenUnsatisfiable: ScheduleAnyway
-          labelSelector:
-            matchLabels:
-              stellar.org/node-type: Validator
-        - maxSkew: 1
-          topologyKey: topology.kubernetes.io/zone
           whenUnsatisfiable: ScheduleAnyway
           labelSelector:
             matchLabels:

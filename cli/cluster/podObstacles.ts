@@ -1,6 +1,7 @@
 import type { ClusterPod } from "../../lib/kube/KubeObject.ts";
 import { annotations, names } from "../../lib/contract/names.ts";
 import type { Finding } from "../findings/Finding.ts";
+import { inTurn } from "../findings/safeChanges.ts";
 import { agentOf, type ContainerStatus, coreContainerOf, ownContainers, statusOf } from "./podContainers.ts";
 
 /** The kubelet's reasons for waiting on an image (Kubernetes 1.37, pkg/kubelet/images/types.go). */
@@ -75,14 +76,19 @@ function raisedLimit(limit: string): string {
 }
 
 /** An agent gets no limit in a pod without requests, or with pod-level resources. */
-const withoutLimitStep =
-  "its node or its pod ran out of memory: give Core a memory request in the pod's template, or raise the pod's spec.resources";
+const withoutLimitStep = `its node or its pod ran out of memory: ${inTurn("give Core a memory request in the pod's template, or raise the pod's spec.resources")}`;
+
+/** The option that limits a rollout to this pod, if a label names it. */
+function onlyThis({ metadata: { labels = {}, name } }: ClusterPod): string {
+  const byName = "statefulset.kubernetes.io/pod-name";
+  return byName in labels ? ` -l ${byName}=${name}` : "";
+}
 
 /** An agent whose last run ended for lack of memory. The kernel's kill leaves nothing in its log. */
 export function findAgentKill(pod: ClusterPod): (Finding & { readonly pod: string }) | undefined {
   const end = lastEnd(statusOf(pod, names.container));
   if (end?.reason !== "OOMKilled") return undefined;
-  const { annotations: own = {}, labels = {}, name, namespace } = pod.metadata;
+  const { annotations: own = {}, name, namespace } = pod.metadata;
   const limit = agentOf(pod)?.resources?.limits?.["memory"];
   const key = `${namespace}/${name}`;
   const detail = `${key}: container ${names.container} ${describeEnd(end, limit)}`;
@@ -90,13 +96,13 @@ export function findAgentKill(pod: ClusterPod): (Finding & { readonly pod: strin
   if (limit === undefined) return { ...found, action: withoutLimitStep };
   const raise =
     annotations.agentMemoryLimit in own
-      ? `set the annotation ${annotations.agentMemoryLimit}: ${raisedLimit(limit)} on the pod's template`
+      ? inTurn(
+          `set the annotation ${annotations.agentMemoryLimit}: ${raisedLimit(limit)} on the pod's template`,
+        )
       : `helm upgrade with --set agent.resources.limits.memory=${raisedLimit(limit)}`;
-  const byName = "statefulset.kubernetes.io/pod-name";
-  const only = byName in labels ? ` -l ${byName}=${name}` : "";
   return {
     ...found,
-    action: `${raise}; then: kubectl stellar-peers rollout --restart=all -n ${namespace}${only}`,
+    action: `${raise}; then: kubectl stellar-peers rollout --restart=all -n ${namespace}${onlyThis(pod)}`,
   };
 }
 
@@ -129,7 +135,8 @@ function findContainerObstacle(
   if (running && !(isSilent && isRecentCrash)) return undefined;
   const { restartCount: restarts } = status;
   const count = restarts === 0 ? "" : `, and has restarted ${restarts === 1 ? "once" : `${restarts} times`}`;
-  const raise = end.reason === "OOMKilled" ? "give it more memory in the pod's template; its log: " : "";
+  const raise =
+    end.reason === "OOMKilled" ? `${inTurn("give it more memory in the pod's template")}; its log: ` : "";
   return {
     detail: `container ${name} ${describeEnd(end, resources?.limits?.["memory"])}${count}`,
     action: raise + crashLogs(pod, status),
@@ -153,7 +160,7 @@ export function findValidatorObstacle(pod: ClusterPod): (Finding & { readonly po
   const describe = `kubectl -n ${namespace} describe pod ${name}`;
   const obstacle = findPodObstacle(pod, (container) =>
     container === names.container
-      ? `correct the chart's global.imageRegistry or agent.image, or give the pod imagePullSecrets for that registry; then: kubectl -n ${namespace} delete pod ${name}`
+      ? `correct the chart's global.imageRegistry or agent.image, or give the pod's ServiceAccount imagePullSecrets for that registry; then: kubectl stellar-peers rollout --restart=all -n ${namespace}${onlyThis(pod)}`
       : `correct the image or the imagePullSecrets in the pod's template: ${describe}`,
   );
   if (obstacle) return obstacle;

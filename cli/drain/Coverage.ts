@@ -64,9 +64,14 @@ export function selects({ metadata, spec }: Budget, pod: ClusterPod): boolean {
   return matchesSelector(pod.metadata.labels ?? {}, spec.selector);
 }
 
-/** The budget's controller also counts pods that lack our labels. */
+/** The budget's controller also counts pods that lack our labels. If it counts replicas, it may not select them all. */
 export function countSelected(budget: Budget, pods: readonly ClusterPod[]): number {
-  return Math.max(budget.status?.expectedPods ?? 0, pods.filter((pod) => selects(budget, pod)).length);
+  const selected = pods.filter((pod) => selects(budget, pod));
+  const owners = new Set(
+    typeof budget.spec?.minAvailable === "number" ? [] : selected.flatMap((pod) => controllerOf(pod) ?? []),
+  );
+  const others = pods.filter((pod) => owners.has(controllerOf(pod) ?? "") && !selects(budget, pod));
+  return Math.max((budget.status?.expectedPods ?? 0) - others.length, selected.length);
 }
 
 /** How many Ready pods a budget keeps. Percentages round up (Kubernetes 1.37, getExpectedPodCount). */

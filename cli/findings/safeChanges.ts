@@ -3,7 +3,7 @@ import type { KubeObject } from "../../lib/kube/KubeObject.ts";
 
 /** For a change that restarts a Core which may be voting, such as any change of a pod template. */
 export function inTurn(change: string): string {
-  return `for one validator at a time, while the others are synced (a StatefulSet of several needs updateStrategy OnDelete first): ${change}`;
+  return `one validator at a time, while the others are synced (replicas need updateStrategy OnDelete first), ${change}`;
 }
 
 /** Part of a merge patch for a StatefulSet's spec. The API server refuses OnDelete beside `rollingUpdate`. */

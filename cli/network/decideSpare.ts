@@ -16,7 +16,7 @@ interface SpareOptions {
   /** Validators count only if a Core heard them vote on this ledger or a later one. */
   readonly heardSince: number;
   /** Pod names for the keys of Cores that no longer answer. */
-  readonly names?: ReadonlyMap<string, string>;
+  readonly names?: ReadonlyMap<string, string> | undefined;
 }
 
 interface SpareQuestion extends SpareOptions {
@@ -88,7 +88,7 @@ function objectionOfPaths(given: Case): string | undefined {
 }
 
 /** Why validators that can't be queried, such as those outside the cluster, need the target now. */
-function objectionOfRest(given: Case): string | undefined {
+function objectionOfUnasked(given: Case): string | undefined {
   const { hearing, network, target } = given;
   const view = hearing.views.get(target);
   if (!view) return undefined;
@@ -144,7 +144,7 @@ function findObjection(given: Case): string | undefined {
   return (
     objectionOfFollowers(given) ??
     objectionOfPaths(given) ??
-    objectionOfRest(given) ??
+    objectionOfUnasked(given) ??
     objectionOfGateway(given) ??
     objectionOfOrganization(given)
   );

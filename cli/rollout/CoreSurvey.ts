@@ -2,37 +2,13 @@ import { type ClusterPod, objectKey } from "../../lib/kube/KubeObject.ts";
 import { mapConcurrently } from "../../lib/runtime/mapConcurrently.ts";
 import type { CorePorts } from "../../lib/inject/corePorts.ts";
 import { mayShareNetwork } from "../../webhook/provision/survey/podHealth.ts";
-import { askCore, type CoreState, portAdvice } from "./askCore.ts";
+import { getOrInsert } from "../network/getOrInsert.ts";
+import { type CoreState, groupValidators, type Survey, type Validator } from "../network/Survey.ts";
+import { askCore, portAdvice } from "./askCore.ts";
 import { adminPort, correctedPorts, describeDown } from "./coreContainer.ts";
-import { isClosing } from "../network/CoreReport.ts";
 import { observeOwner } from "./observeOwner.ts";
 import type { RolloutContext } from "./RolloutApi.ts";
-import { splitNetworks } from "../network/splitNetworks.ts";
 import { listValidators } from "./validatorPods.ts";
-
-export type { CoreState };
-
-export interface Validator {
-  /** `namespace/pod`. */
-  readonly name: string;
-  readonly pod: ClusterPod;
-  readonly core: CoreState;
-}
-
-/** The validators of the cluster at one moment. */
-export interface Survey {
-  /** Milliseconds since 1970. */
-  readonly now: number;
-  readonly validators: readonly Validator[];
-  /**
-   * For each Core's key, the first ledger that no Core can have voted on before the last Core of its network stopped or
-   * started. Cores report a stopped validator as agreeing for two more ledgers (NUM_SLOTS_TO_CHECK_FOR_REPORTING,
-   * v27.1.0).
-   */
-  readonly heardSince: ReadonlyMap<string, number>;
-  /** The pod of each key that was seen so far. */
-  readonly names: ReadonlyMap<string, string>;
-}
 
 interface SurveyOptions {
   /** The namespace in which the user may list pods. Absent: all namespaces. */
@@ -48,7 +24,7 @@ const concurrency = 16;
 /** Asks the cluster's Cores through port-forward, which reaches a pod's loopback interface with or without an agent. */
 export class CoreSurvey {
   readonly #options: SurveyOptions;
-  readonly #names = new Map<string, string>();
+  readonly #names = new Map<string, Map<string, string>>();
   /** By the pod's uid. */
   readonly #correctedPorts = new Map<string | undefined, number>();
   /** For the Cores that close a network's ledgers, the ledger at which they were first seen together. */
@@ -68,23 +44,25 @@ export class CoreSurvey {
       core: await this.#ask(pod, context),
     }));
     for (const { core, name } of validators)
-      if (core.state === "answers") this.#names.set(core.report.key, name);
+      if (core.state === "answers")
+        getOrInsert(this.#names, core.report.network, () => new Map()).set(core.report.key, name);
     const heardSince = this.#noteChanges(validators);
     return { now: context.clock.now(), validators, heardSince, names: this.#names };
   }
 
   #noteChanges(validators: readonly Validator[]): Survey["heardSince"] {
-    const reports = validators.flatMap(({ core }) => (core.state === "answers" ? [core.report] : []));
     const changes = new Map<string, number>();
     const heardSince = new Map<string, number>();
-    for (const network of splitNetworks(reports)) {
-      const closing = network.filter(isClosing);
+    for (const network of groupValidators(validators)) {
+      const closing = network.flatMap(({ core, state }) =>
+        state === "voting" && core.state === "answers" ? core.report : [],
+      );
       if (closing.length === 0) continue;
-      const members = closing.map(({ key, startedOn }) => `${key} ${startedOn}`).join();
+      const members = closing.map((one) => `${one.network} ${one.key} ${one.startedOn}`).join();
       const changedAt = this.#changes.get(members) ?? Math.max(...closing.map(({ ledger }) => ledger));
       changes.set(members, changedAt);
       // The ledger after the last closed one may be under way already.
-      for (const { key } of network) heardSince.set(key, changedAt + 2);
+      for (const { name } of network) heardSince.set(name, changedAt + 2);
     }
     this.#changes = changes;
     return heardSince;

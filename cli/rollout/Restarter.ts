@@ -4,7 +4,8 @@ import { isReady } from "../../webhook/provision/survey/podHealth.ts";
 import { CommandError } from "../command/CommandError.ts";
 import { portAdvice } from "./askCore.ts";
 import { checkNewPod, findReplacement, readObstacle, type Removal } from "./checkReturn.ts";
-import type { CoreSurvey, Survey, Validator } from "./CoreSurvey.ts";
+import type { Survey, Validator } from "../network/Survey.ts";
+import type { CoreSurvey } from "./CoreSurvey.ts";
 import { isUp, neighborsOf, stalledAfterSeconds } from "./decideRestart.ts";
 import { decideReturn } from "./decideReturn.ts";
 import {

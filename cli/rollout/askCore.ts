@@ -3,17 +3,9 @@ import { readFields } from "../../lib/contract/readFields.ts";
 import { ApiError } from "../../lib/kube/ApiError.ts";
 import type { PodPort } from "../cluster/ClusterClient.ts";
 import { causeOf } from "../cluster/PodAsker.ts";
-import { type CoreReport, isBooting, readCoreReport, reportPaths } from "../network/CoreReport.ts";
+import { isBooting, readCoreReport, reportPaths } from "../network/CoreReport.ts";
+import type { CoreState } from "../network/Survey.ts";
 import type { RolloutContext } from "./RolloutApi.ts";
-
-/**
- * `down`: Kubernetes says that Core does not run. `standalone`: it runs without a network. `unknown`: it may run, but
- * can't be asked.
- */
-export type CoreState =
-  | { readonly state: "answers"; readonly report: CoreReport }
-  | { readonly state: "down" | "terminating" | "booting" | "standalone"; readonly detail: string }
-  | { readonly state: "unknown"; readonly detail: string; readonly advice: string };
 
 const deadlineMs = 5_000;
 

@@ -7,7 +7,7 @@ import { agentOf, statusOf } from "../cluster/podContainers.ts";
 import { askAgent } from "./askAgent.ts";
 import { adminPort } from "./coreContainer.ts";
 import { reportPaths } from "../network/CoreReport.ts";
-import type { Survey } from "./CoreSurvey.ts";
+import type { Survey } from "../network/Survey.ts";
 import type { UpgradeStep } from "./planRollout.ts";
 import type { RolloutContext } from "./RolloutApi.ts";
 

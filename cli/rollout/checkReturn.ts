@@ -6,7 +6,7 @@ import { isInjected, statusOf } from "../cluster/podContainers.ts";
 import { findValidatorObstacle } from "../cluster/podObstacles.ts";
 import { CommandError } from "../command/CommandError.ts";
 import { askAgent } from "./askAgent.ts";
-import type { CoreState, Survey, Validator } from "./CoreSurvey.ts";
+import type { CoreState, Survey, Validator } from "../network/Survey.ts";
 import { controllerReference } from "./observeOwner.ts";
 import type { RestartStep } from "./planRollout.ts";
 import { readWarning } from "../cluster/podEvents.ts";

@@ -1,9 +1,9 @@
 import { Memo } from "../../lib/memo/Memo.ts";
 import { isInjected } from "../cluster/podContainers.ts";
-import { type CoreReport, isClosing } from "../network/CoreReport.ts";
-import type { Survey, Validator } from "./CoreSurvey.ts";
+import type { CoreReport } from "../network/CoreReport.ts";
+import { sightingOf, type Survey, type Validator } from "../network/Survey.ts";
 import { decideSpareIn, type NamedCore, type SpareDecision } from "../network/decideSpare.ts";
-import { Neighborhood } from "./Neighborhood.ts";
+import { Neighborhood } from "../network/Neighborhood.ts";
 
 /** `unknown`: a Core that matters can't be asked. */
 export interface RestartDecision {
@@ -25,8 +25,7 @@ function reportOf({ core }: Validator): CoreReport | undefined {
 
 /** True if the validator's Core answers and closes ledgers. */
 export function isUp(validator: Validator): boolean {
-  const report = reportOf(validator);
-  return report !== undefined && isClosing(report);
+  return sightingOf(validator).state === "voting";
 }
 
 /** Each list of validators is analyzed once, because a rollout asks about every pod in it. Keyed by its first entry. */
@@ -102,10 +101,10 @@ export function decideRestart(target: Validator, survey: Survey): RestartDecisio
       return { verdict: "unknown", reason: `${name}: ${other.detail}`, advice: other.advice };
   if (!isUp(target) && neighborhood.closingBeside(target).length === 0)
     return decideWithoutLedgers(target, absent);
-  const heardSince = survey.heardSince.get(core.report.key) ?? Infinity;
+  const heardSince = survey.heardSince.get(target.name) ?? Infinity;
   const decision = decideSpareIn(neighborhood.networkOf(core.report), core.report, {
     heardSince,
-    names: survey.names,
+    names: survey.names.get(core.report.network),
   });
   if (decision.verdict === "never" || !isUp(target)) return decision;
   const states = absent.slice(0, 3).map((other) => `${other.name}: ${describeState(other)}`);

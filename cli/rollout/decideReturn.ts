@@ -3,7 +3,7 @@ import type { ClusterPod } from "../../lib/kube/KubeObject.ts";
 import { isReady } from "../../webhook/provision/survey/podHealth.ts";
 import { statusOf } from "../cluster/podContainers.ts";
 import { isClosing } from "../network/CoreReport.ts";
-import type { CoreState, Survey, Validator } from "./CoreSurvey.ts";
+import type { CoreState, Survey, Validator } from "../network/Survey.ts";
 import { answering, describeState, neighborsOf } from "./decideRestart.ts";
 import { keysOf } from "../../lib/contract/QuorumSet.ts";
 import { isStarting } from "./returning.ts";
@@ -58,7 +58,7 @@ export function decideReturn(validator: Validator, survey: Survey, question: Ret
   if (core.state !== "answers" || !isClosing(core.report))
     return { isBack: false, reason: describeState(validator) };
   const { ledger } = core.report;
-  const since = survey.heardSince.get(core.report.key) ?? Infinity;
+  const since = survey.heardSince.get(validator.name) ?? Infinity;
   if (ledger < since - 1) return { isBack: false, reason: `Core must close ledger ${since - 1}` };
   const key = (before?.state === "answers" ? before : core).report.key;
   const listeners = answering(neighborsOf(validator, survey)).filter(

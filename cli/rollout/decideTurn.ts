@@ -5,7 +5,7 @@ import { controllerOf } from "../../webhook/provision/survey/Eviction.ts";
 import { isReady, mayShareNetwork } from "../../webhook/provision/survey/podHealth.ts";
 import { agentOf, statusOf } from "../cluster/podContainers.ts";
 import { describeAgentFailure } from "./checkAgent.ts";
-import type { Survey, Validator } from "./CoreSurvey.ts";
+import type { Survey, Validator } from "../network/Survey.ts";
 import { decideRestart, isUp, neighborsOf, type RestartDecision } from "./decideRestart.ts";
 import { ownContainers } from "./describeRestart.ts";
 import { membersOf, revisionLabel, type Workload } from "./observeOwner.ts";

@@ -1,7 +1,7 @@
 import { type ClusterPod, objectKey } from "../../lib/kube/KubeObject.ts";
 import { agentOf } from "../cluster/podContainers.ts";
 import { describeAgentFailure } from "./checkAgent.ts";
-import type { Survey } from "./CoreSurvey.ts";
+import type { Survey } from "../network/Survey.ts";
 import { decideTurn } from "./decideTurn.ts";
 import { findRefusal, restartNotes } from "./describeRestart.ts";
 import type { RestartStep, Step, UpgradeStep } from "./planRollout.ts";
@@ -28,7 +28,7 @@ async function describeOutlook(
 ): Promise<Pick<PodReport, "outlook" | "refusal">> {
   const validator = survey.validators.find(({ pod }) => pod.metadata.uid === step.pod.metadata.uid);
   if (!validator) return { outlook: "now: the pod is gone" };
-  const heardSince = new Map([...survey.heardSince.keys()].map((key) => [key, 0]));
+  const heardSince = new Map([...survey.heardSince.keys()].map((name) => [name, 0]));
   const { reason, verdict } = decideTurn(
     { step, validator },
     { ...survey, heardSince },

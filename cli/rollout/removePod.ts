@@ -3,7 +3,7 @@ import { observeInstallations } from "../cluster/observeInstallations.ts";
 import { isInjected } from "../cluster/podContainers.ts";
 import { CommandError } from "../command/CommandError.ts";
 import { rightsError } from "./checkRights.ts";
-import type { Survey } from "./CoreSurvey.ts";
+import type { Survey } from "../network/Survey.ts";
 import { findMissing, type Target, type TurnRules } from "./decideTurn.ts";
 import { findRefusal } from "./describeRestart.ts";
 import { listValidatorSets } from "./observeFleet.ts";

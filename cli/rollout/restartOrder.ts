@@ -1,5 +1,5 @@
 import { isReady } from "../../webhook/provision/survey/podHealth.ts";
-import type { Survey, Validator } from "./CoreSurvey.ts";
+import type { Survey, Validator } from "../network/Survey.ts";
 import { isUp } from "./decideRestart.ts";
 import { type Owner, revisionLabel } from "./observeOwner.ts";
 

@@ -4,7 +4,7 @@ import { isValidator } from "../../lib/inject/Pod.ts";
 import { hasCoreProbe } from "../../lib/inject/readiness.ts";
 import { isReady } from "../../webhook/provision/survey/podHealth.ts";
 import { statusOf } from "../cluster/podContainers.ts";
-import type { Survey, Validator } from "./CoreSurvey.ts";
+import type { Survey, Validator } from "../network/Survey.ts";
 import { describeState, isStalled, isUp, neighborsOf, stalledAfterSeconds } from "./decideRestart.ts";
 import { ownContainers } from "./describeRestart.ts";
 

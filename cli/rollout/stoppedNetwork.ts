@@ -4,7 +4,7 @@ import { networkOf, publicNetwork } from "../../lib/contract/networks.ts";
 import { keysOf } from "../../lib/contract/QuorumSet.ts";
 import { controllerOf } from "../../webhook/provision/survey/Eviction.ts";
 import { statusOf } from "../cluster/podContainers.ts";
-import type { Survey, Validator } from "./CoreSurvey.ts";
+import type { Survey, Validator } from "../network/Survey.ts";
 import { isStalled, isUp, neighborsOf } from "./decideRestart.ts";
 import { findDataVolume, ownContainers } from "./describeRestart.ts";
 import { isMeantToVote } from "./validatorPods.ts";

@@ -9,6 +9,7 @@ import { seenItems } from "../cluster/observe.ts";
 import { isAgentJustUpgraded, statusOf } from "../cluster/podContainers.ts";
 import { findAgentKill } from "../cluster/podObstacles.ts";
 import { type Finding, notVisible } from "../findings/Finding.ts";
+import { inTurn } from "../findings/safeChanges.ts";
 import { formerAgentFindings } from "./formerAgents.ts";
 import type { AgentFailure } from "./observeAgents.ts";
 import { describeSource } from "./plainWords.ts";
@@ -102,9 +103,9 @@ function viewFindings(
 /** The usual cause, if the reason has one. */
 function healthStep(pod: string, reason: string): string {
   if (reason === "unreachable")
-    return `if Core runs, tell the agent its HTTP_PORT: by a container port named core, the annotation ${annotations.coreHttpPort} or the chart's agent.coreHttpPort; ${logsOf(pod)}`;
+    return `if Core runs, ${inTurn("tell the agent its HTTP_PORT")}: by a container port named core, the annotation ${annotations.coreHttpPort} or the chart's agent.coreHttpPort; ${logsOf(pod)}`;
   if (reason === "network-mismatch" || reason === "network-ambiguous")
-    return `correct Core's NETWORK_PASSPHRASE, the network of its StellarNode, or the label ${labels.network}: kubectl get services,pods -n ${pod.split("/")[0]} -L ${labels.network}`;
+    return `${inTurn("correct Core's NETWORK_PASSPHRASE")}, the network of its StellarNode, or the label ${labels.network}: kubectl get services,pods -n ${pod.split("/")[0]} -L ${labels.network}`;
   return logsOf(pod);
 }
 

@@ -7,9 +7,10 @@ import { describeSelector } from "../cluster/describeSelector.ts";
 import { seenItems } from "../cluster/observe.ts";
 import { nextSteps } from "../explain/nextSteps.ts";
 import type { Finding } from "../findings/Finding.ts";
+import { inTurn, listManagers, onDelete } from "../findings/safeChanges.ts";
 import { looksLikeCore } from "./looksLikeCore.ts";
 import type { StatusObservation } from "./StatusObservation.ts";
-import { workloadOf } from "./workloadOf.ts";
+import { observedWorkloadOf, workloadOf } from "./workloadOf.ts";
 
 /** A namespace's labels. Namespaces without our label are not read, so they count as unlabeled. */
 export function labelsOfNamespace(
@@ -19,18 +20,24 @@ export function labelsOfNamespace(
   return seenItems(namespaces).find(({ metadata }) => metadata.name === name)?.metadata.labels ?? {};
 }
 
-function labelStep(pod: ClusterPod): string {
+/** Only a StatefulSet can take a new template without restarting its pods. */
+function labelStep(pod: ClusterPod, observation: StatusObservation): string {
   const { namespace, name } = pod.metadata;
   const workload = workloadOf(pod);
-  const patch = { spec: { template: { metadata: { labels: { [labels.nodeType]: "Validator" } } } } };
-  const command = workload
-    ? `kubectl -n ${namespace} patch ${workload.kind.toLowerCase()} ${workload.name} --type merge -p '${JSON.stringify(patch)}', which restarts its pods; with updateStrategy OnDelete, or if the template has the label already, run kubectl stellar-peers rollout --restart -n ${namespace}`
-    : `add ${labels.nodeType}: Validator to pod ${name} and create it again`;
-  return `if it is a validator: ${command}; if not, label it ${labels.injection}=disabled, or =enabled to connect it to the validators`;
+  const object = observedWorkloadOf(pod, observation);
+  const manager = listManagers(object ? [object] : []);
+  const add = `add ${labels.nodeType}: Validator to`;
+  if (!workload) return inTurn(`${add} pod ${name} and create it again`);
+  if (manager || workload.kind !== "StatefulSet")
+    return inTurn(`${add} the pod template in ${manager || `${workload.kind} ${workload.name}`}`);
+  const patch = {
+    spec: { ...onDelete, template: { metadata: { labels: { [labels.nodeType]: "Validator" } } } },
+  };
+  return `kubectl -n ${namespace} patch statefulset ${workload.name} --type merge -p '${JSON.stringify(patch)}', which restarts nothing; then run kubectl stellar-peers rollout --restart -n ${namespace}`;
 }
 
 /** A pod that seems to be a validator and lacks the label; undefined for any other pod. */
-export function findUnlabeled(pod: ClusterPod): Finding | undefined {
+function findUnlabeled(pod: ClusterPod, observation: StatusObservation): Finding | undefined {
   const evidence = isValidator(pod) ? undefined : looksLikeCore(pod);
   if (evidence === undefined) return undefined;
   const type = pod.metadata.labels?.[labels.nodeType];
@@ -40,7 +47,7 @@ export function findUnlabeled(pod: ClusterPod): Finding | undefined {
     code: "validator-not-labeled",
     detail: `${objectKey(pod)}: ${evidence}, but its label ${labels.nodeType} ${found}`,
     pod: objectKey(pod),
-    action: labelStep(pod),
+    action: `if it is a validator: ${labelStep(pod, observation)}; if not, label it ${labels.injection}=disabled, or =enabled to connect it to the validators`,
   };
 }
 
@@ -108,7 +115,7 @@ export function labelFindings(
     counts(metadata.namespace),
   );
   const isCore = (pod: ClusterPod): boolean =>
-    isWanting(pod) ? !(isValidator(pod) && isListed(pod)) : findUnlabeled(pod) !== undefined;
+    isWanting(pod) ? !(isValidator(pod) && isListed(pod)) : findUnlabeled(pod, observation) !== undefined;
   const cores = Map.groupBy(all.filter(isCore), ({ metadata }) => metadata.namespace ?? "");
   const misspelled = seenItems(namespaces)
     .map(({ metadata }) => metadata.name ?? "")
@@ -117,7 +124,7 @@ export function labelFindings(
     ...[...new Set([...cores.keys(), ...misspelled])]
       .toSorted()
       .flatMap((name) => findNotEnabled(observation, name, cores.get(name) ?? []) ?? []),
-    ...all.flatMap((pod) => (isListed(pod) ? [] : (findUnlabeled(pod) ?? []))),
+    ...all.flatMap((pod) => (isListed(pod) ? [] : (findUnlabeled(pod, observation) ?? []))),
   ];
   if (unlabeledPods.state !== "unknown" || pods.state === "unknown") return findings;
   const detail = `pods without a label, so a Core that lacks one goes unnoticed: ${unlabeledPods.detail}`;

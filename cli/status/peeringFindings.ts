@@ -7,6 +7,7 @@ import { isValidator } from "../../lib/inject/Pod.ts";
 import { isOperatorsHelper } from "../../webhook/provision/survey/unlistedPods.ts";
 import { seenItems } from "../cluster/observe.ts";
 import type { Finding } from "../findings/Finding.ts";
+import { inTurn } from "../findings/safeChanges.ts";
 import type { AgentReport } from "./readAgentReport.ts";
 import { slotFindings } from "./slotFindings.ts";
 import type { StatusObservation } from "./StatusObservation.ts";
@@ -44,10 +45,10 @@ function noPeersStep(pod: string, { confined, noPeers }: AgentReport): string {
   const [namespace, name] = pod.split("/");
   const logs = `kubectl -n ${namespace} logs ${name} -c peer-agent`;
   if (confined && !noPeers)
-    return `its agent counts only its own namespace: let agents list and watch namespaces (helm upgrade restores the role), or restart the pod if agent.discovery.namespaces was own: ${logs}`;
+    return `its agent counts only its own namespace: let agents list and watch namespaces (helm upgrade restores the role), or run kubectl stellar-peers rollout --restart if agent.discovery.namespaces was own: ${logs}`;
   if (noPeers?.reason === "none-answers")
     return `open Core's peer port between the pods, and see that it is their PEER_PORT (a port named core-peer, the annotation ${annotations.corePeerPort} or the chart's agent.corePeerPort): kubectl -n ${namespace} get networkpolicies; ${logs}`;
-  return `get the others listed, under Core's own network (label ${labels.network}), and restart an outdated agent: ${logs}`;
+  return `get the others listed, under Core's own network (label ${labels.network}), and upgrade an outdated agent: ${logs}`;
 }
 
 function noPeersFindings(
@@ -102,8 +103,9 @@ function addressFindings(reports: Reports): readonly Finding[] {
     const shared = sharedAddresses?.[0];
     if (!shared) return [];
     const detail = `${pod}: Core sees ${shared.peers} peers at ${shared.address}, and sends each message to only one of them`;
-    const action =
-      "exclude Core's peer port from the mesh's proxy, in both directions, by annotations on the pod's template; for Istio: traffic.sidecar.istio.io/excludeInboundPorts and traffic.sidecar.istio.io/excludeOutboundPorts";
+    const action = inTurn(
+      "exclude Core's peer port from the mesh's proxy, in both directions, by annotations on the pod's template; for Istio: traffic.sidecar.istio.io/excludeInboundPorts and traffic.sidecar.istio.io/excludeOutboundPorts",
+    );
     return [{ severity: "problem", code: "peers-share-address", detail, pod, action }];
   });
 }

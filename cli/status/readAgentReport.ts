@@ -58,6 +58,8 @@ export interface ReportedTrust {
   readonly quorumSet: QuorumSet;
   /** The members that Core calls missing or disagreeing. Empty unless its quorum is at risk or lost. */
   readonly missing: readonly string[];
+  /** How many peers it has, listed or not. */
+  readonly peerCount?: number;
 }
 
 /** The parts of an agent's `/status` that are shown here. A field is absent until the agent knows its value. */
@@ -165,12 +167,18 @@ function readCore(core: Readonly<Record<string, unknown>>): ReportedCore {
   };
 }
 
-function readTrust(value: unknown): Pick<AgentReport, "trust"> {
-  const { nodeId, quorumSet: written, missing } = readFields(value);
+function readTrust({ info, trust }: Readonly<Record<string, unknown>>): Pick<AgentReport, "trust"> {
+  const { nodeId, quorumSet: written, missing } = readFields(trust);
+  const { authenticatedPeers: peerCount } = readFields(info);
   const quorumSet = readQuorumSet(written);
   if (!quorumSet || text(nodeId) === "") return {};
   return {
-    trust: { nodeId: text(nodeId), quorumSet, missing: readList(missing).slice(0, maxListLength).map(text) },
+    trust: {
+      nodeId: text(nodeId),
+      quorumSet,
+      missing: readList(missing).slice(0, maxListLength).map(text),
+      ...(typeof peerCount === "number" && { peerCount }),
+    },
   };
 }
 
@@ -198,7 +206,7 @@ export function readAgentReport(value: unknown): AgentReport | undefined {
     ...(isFormerStatus(value) && readFormerStatus(value)),
     core: readCore(core),
     ...(quorum && { quorum }),
-    ...readTrust(core["trust"]),
+    ...readTrust(core),
     peers: Array.isArray(applied["peers"]) ? applied["peers"].slice(0, maxListLength).map(readPeer) : [],
     ...optional("nodeId", applied["nodeId"]),
     ...readDrops(applied["drops"]),

@@ -8,6 +8,7 @@ import {
 } from "../../lib/contract/status/statusCodes.ts";
 import type { Finding } from "../findings/Finding.ts";
 import type { FindingCode } from "../findings/findingCodes.ts";
+import { inTurn } from "../findings/safeChanges.ts";
 import type { AgentReport, ReportedPeer } from "./readAgentReport.ts";
 
 /** `shared-id` has the finding node-id-shared, and `unknown` says no more than peers-unconnected. */
@@ -65,11 +66,11 @@ function findingOf(pod: string, peer: ReportedPeer): Finding | undefined {
     : "";
   const name = [peer.cluster, peer.namespace, peer.name].filter(Boolean).join("/");
   const steps = [
-    cureFor(reason, noDrop),
+    fixedByKeys.has(code) ? inTurn(cureFor(reason, noDrop)) : cureFor(reason, noDrop),
     ...(fixedByKeys.has(code) ? ["kubectl stellar-peers status prints the PREFERRED_PEER_KEYS line"] : []),
     ...(noDrop === "disabled"
       ? [
-          `to let the agent drop a peer, set agent.dropPeers or the annotation ${annotations.dropPeers} to ${code === "dead-connection" ? "dead or auto" : "auto"}, and restart the pod`,
+          `to let the agent drop a peer, set agent.dropPeers, which the annotation ${annotations.dropPeers} overrides, to ${code === "dead-connection" ? "dead or auto" : "auto"}, and run kubectl stellar-peers rollout --restart`,
         ]
       : []),
   ];

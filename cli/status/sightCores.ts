@@ -47,17 +47,14 @@ function stateOf(pod: ClusterPod | undefined, core: AgentReport["core"] | undefi
 }
 
 function testimonyOf(report: AgentReport, nameOf: PeerNamer, sighted: ReadonlySet<string>): Testimony {
-  const {
-    noOutsidePeer = false,
-    peers,
-    quorum: { agree, disagree = 0, failAt = 0, missing = 0 } = {},
-  } = report;
+  const { peers, quorum, trust } = report;
+  const { agree, disagree = 0, failAt = 0, missing = 0 } = quorum ?? {};
+  const inside = peers.filter((peer) => peer.state === "connected" && sighted.has(nameOf(peer)));
   return {
-    missing: report.trust?.missing ?? [],
+    missing: trust?.missing ?? [],
     unheard: agree === undefined ? Infinity : missing + disagree,
     failAt,
-    isEnclosed:
-      noOutsidePeer && peers.every((peer) => peer.state !== "connected" || sighted.has(nameOf(peer))),
+    isEnclosed: (trust?.peerCount ?? Infinity) <= inside.length,
     names: new Map(peers.flatMap((peer) => (peer.nodeId === undefined ? [] : [[peer.nodeId, nameOf(peer)]]))),
   };
 }

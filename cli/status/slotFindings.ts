@@ -4,6 +4,7 @@ import { readFields } from "../../lib/contract/readFields.ts";
 import type { SlotProblems } from "../../lib/contract/status/AgentStatus.ts";
 import { describeNoRoom } from "../../lib/contract/status/describeNoRoom.ts";
 import type { Finding } from "../findings/Finding.ts";
+import { inTurn } from "../findings/safeChanges.ts";
 import { text } from "./boundedText.ts";
 
 /** Reads these fields from `apply` of an agent's `/status`. */
@@ -29,8 +30,9 @@ export function readSlotProblems({
   };
 }
 
-const preferOutside =
-  "add the address of a peer outside the cluster to Core's PREFERRED_PEERS, which it dials whatever its limit";
+const preferOutside = inTurn(
+  "add the address of a peer outside the cluster to Core's PREFERRED_PEERS, which it dials whatever its limit",
+);
 
 export function slotFindings(
   pod: string,
@@ -38,15 +40,15 @@ export function slotFindings(
 ): readonly Finding[] {
   const findings: Finding[] = [];
   if (noRoom) {
-    const allow = `set agent.dropPeers or the annotation ${annotations.dropPeers} to auto, or `;
-    const action = `${noRoom.noDrop === "disabled" ? allow : ""}${preferOutside}; then restart the pod`;
+    const allow = `, or set agent.dropPeers or the annotation ${annotations.dropPeers} to auto`;
+    const action = `${preferOutside}${noRoom.noDrop === "disabled" ? allow : ""}; then restart the pod`;
     const detail = `${pod}: ${describeNoRoom(noRoom)}`;
     findings.push({ severity: "problem", code: "core-has-no-room", detail, pod, action });
   }
   if (undoneDrop) {
     const { address, nodeId, retryInSeconds } = undoneDrop;
     const detail = `${pod}: ledgers stopped after the agent dropped ${address}, so it connected that peer again, and makes no room for ${Math.ceil(retryInSeconds / 60)} min`;
-    const action = `add ${nodeId} to Core's PREFERRED_PEER_KEYS, or raise TARGET_PEER_CONNECTIONS`;
+    const action = inTurn(`add ${nodeId} to Core's PREFERRED_PEER_KEYS, or raise TARGET_PEER_CONNECTIONS`);
     findings.push({ severity: "warning", code: "drop-undone", detail, pod, action });
   }
   if (noOutsidePeer) {

@@ -37,7 +37,7 @@ function findSilence(pod: ClusterPod, { applied, core }: AgentReport, now: numbe
   return {
     code: "core-not-answering",
     detail: `${history} (${core.detail})`,
-    action: `see whether it is busy or starting: ${logs}; if it is stuck: kubectl -n ${namespace} delete pod ${name}`,
+    action: `see whether it is busy or starting: ${logs}; if it is stuck, and the others close ledgers without it: kubectl -n ${namespace} delete pod ${name}`,
   };
 }
 

@@ -57,7 +57,7 @@ export interface World {
   readonly isWebhookDown: boolean;
 }
 
-export function labelsOf({ name }: Validator): Record<string, string> {
+function labelsOf({ name }: Validator): Record<string, string> {
   return { "stellar.org/node-type": "Validator", app: name };
 }
 

@@ -28,6 +28,8 @@ const sets: readonly Trusted[] = [
   { t: 3, v: keys("a", 4) },
   { t: 2, v: keys("a", 3) },
   { t: 3, v: keys("a", 3) },
+  { t: 3, v: keys("a", 5) },
+  { t: 4, v: keys("a", 6) },
   { t: 5, v: keys("a", 7) },
   { t: 5, v: [...keys("a", 4), ...keys("b", 3)] },
   { t: 5, v: [...keys("a", 4), ...keys("x", 3)] },

@@ -29,7 +29,7 @@ function failAt(world: World): number {
 }
 
 /** An agent's `/status`. It remembers the quorum set of a crashed Core, and names missing keys only at risk. */
-export function agentStatusIn(world: World, self: Validator): object {
+function agentStatusIn(world: World, self: Validator): object {
   const voters = votersOf(world);
   const missing = keysIn(world.set).filter((key) => !voters.includes(key));
   const trust = { nodeId: self.name, quorumSet: world.set };
@@ -57,9 +57,15 @@ export function agentStatusIn(world: World, self: Validator): object {
       planned: true,
       ...(fault === "crashed" ? { state: "unreached" } : { state: "connected", nodeId: name }),
     }));
+  const authenticatedPeers = peers.filter(({ state }) => state === "connected").length + world.outside.length;
   const core = {
     ...(votes(self) ? { verdict: "healthy", reason: "healthy" } : { verdict: "able", reason: "not-synced" }),
-    info: { network: world.passphrase, state: votes(self) ? "Synced!" : "Catching up", quorum },
+    info: {
+      network: world.passphrase,
+      state: votes(self) ? "Synced!" : "Catching up",
+      quorum,
+      authenticatedPeers,
+    },
     trust: { ...trust, missing: quorum.failAt <= 1 ? missing : [] },
   };
   const noOutsidePeer = votes(self) && world.outside.length === 0 && missing.length > 0;

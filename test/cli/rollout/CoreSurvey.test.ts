@@ -99,3 +99,14 @@ it("another network with the same passphrase does not set the ledger to wait for
   await addStranger();
   assert.equal((await decide()).verdict, "go");
 });
+
+it("another network with the same key does not set the ledger to wait for", async () => {
+  const { addStranger, decide } = await setUp(async (pod, path, forward) => {
+    if (pod.name !== "x-0") return forward(pod, path);
+    const { node } = (await forward({ ...pod, name: "a-0" }, "/quorum?fullkeys=true")) as { node: string };
+    const info = { network: "other", state: "Synced!", ledger: { num: 1e6, age: 1 } };
+    return { info, node, nodes: [{ node, heard: 1e6, qset: { t: 1, v: [node] } }] };
+  });
+  await addStranger();
+  assert.equal((await decide()).verdict, "go");
+});

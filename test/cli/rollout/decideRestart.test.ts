@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import type { CoreState, Validator } from "../../../cli/rollout/CoreSurvey.ts";
+import type { CoreState, Validator } from "../../../cli/network/Survey.ts";
 import { decideRestart } from "../../../cli/rollout/decideRestart.ts";
 import { coreOf, of, sharing } from "./quorumFixtures.ts";
 
@@ -27,12 +27,12 @@ const booting = { state: "booting", detail: "Core is booting" } as const;
 
 /** Asks about the first validator. */
 function decide(validators: readonly Validator[], names = new Map<string, string>()): string {
-  const heardSince = new Map(["test", ...Object.keys(sets)].map((key) => [key, 9]));
+  const heardSince = new Map(validators.map(({ name }) => [name, 9]));
   const { reason, verdict } = decideRestart(validators[0] ?? assert.fail(), {
     now: 0,
     validators,
     heardSince,
-    names,
+    names: new Map([["test", names]]),
   });
   return `${verdict}: ${reason}`;
 }

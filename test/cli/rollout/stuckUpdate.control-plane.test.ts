@@ -1,7 +1,4 @@
 import assert from "node:assert/strict";
-import { spawn } from "node:child_process";
-import { existsSync } from "node:fs";
-import { join } from "node:path";
 import { after, before, describe, it } from "node:test";
 import type { ClusterClient } from "../../../cli/cluster/ClusterClient.ts";
 import { openCluster } from "../../../cli/cluster/openCluster.ts";
@@ -12,7 +9,7 @@ import { findStuckUpdate } from "../../../cli/rollout/stuckUpdate.ts";
 import { labels } from "../../../lib/contract/names.ts";
 import type { ClusterPod } from "../../../lib/kube/KubeObject.ts";
 import { systemClock } from "../../../lib/runtime/Clock.ts";
-import { findBinaries, nodeBinaries } from "../../../testkit/api/control-plane/binaries.ts";
+import { useControllers } from "../../../testkit/api/control-plane/useControllers.ts";
 import { useControlPlane } from "../../../testkit/api/control-plane/useControlPlane.ts";
 import { neverAborted as signal } from "../../../testkit/api/neverAborted.ts";
 import { RecordedTerminal } from "../../../testkit/programs/RecordedTerminal.ts";
@@ -20,11 +17,7 @@ import { eventually, patience } from "../../../testkit/time/eventually.ts";
 
 const control = await useControlPlane(import.meta.url, { alone: "fresh" });
 
-const manager = [control.skip ? undefined : control.binaries, await findBinaries(process.env, nodeBinaries)]
-  .flatMap((folder) => (folder ? join(folder, "kube-controller-manager") : []))
-  .find(existsSync);
-
-const skip = control.skip || (!manager && "run `npm run control-plane -- --build-only --with-node` once");
+const skip = await useControllers(control, ["statefulset"]);
 
 interface Case {
   readonly spec: { readonly replicas?: number; readonly [field: string]: unknown };
@@ -66,20 +59,13 @@ const cases: Readonly<Record<string, Case>> = {
 
 describe("a stuck update, with the real StatefulSet controller", { skip }, () => {
   let api: ClusterClient;
-  const ending = new AbortController();
 
   before(async () => {
     ({ api } = openCluster({ kubeconfig: control.kubeconfig }, new RecordedTerminal()));
-    const flags = ["--controllers=statefulset", "--leader-elect=false", "--secure-port=0"];
-    const child = spawn(manager ?? "", [...flags, `--kubeconfig=${control.kubeconfig}`], { stdio: "ignore" });
-    ending.signal.addEventListener("abort", () => child.kill("SIGKILL"));
     const chart = ["charts/stellar-peer-discovery", "--set", "global.imageRegistry=registry.example"];
     await control.helm(["install", "spd", ...chart, "-n", await control.namespace("system")]);
   });
-  after(() => {
-    ending.abort();
-    api.close();
-  });
+  after(() => api.close());
 
   function setReady(namespace: string, ordinal: number, status: "True" | "False"): Promise<string> {
     const patch = JSON.stringify({ status: { phase: "Running", conditions: [{ type: "Ready", status }] } });

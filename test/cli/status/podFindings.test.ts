@@ -191,7 +191,7 @@ describe("a pod that looks like Core", () => {
   it("is restarted by rollout if its template has the label already", () => {
     assert.match(
       about(corePod("validators")),
-      /has the label already, run kubectl stellar-peers rollout --restart -n validators/,
+      /"OnDelete".*which restarts nothing; then run kubectl stellar-peers rollout --restart -n validators/,
     );
   });
 
@@ -218,7 +218,7 @@ describe("a pod that looks like Core", () => {
       ...alphaSays({ sharedNodeIds: [{ nodeId: "G".repeat(56), pods: ["a/v-0", "b/v-0"] }] }),
       unlabeledPods: seen({ ...pod, metadata: { ...pod.metadata, ownerReferences: [owner] } }),
     };
-    assert.match(said(changes), /patch deployment acme --type/);
+    assert.match(said(changes), /one validator at a time.* template in Deployment acme;/);
     assert.doesNotMatch(nameReplacer(namesIn(statusObservation(changes)))(said(changes)), /acme|GGGG/);
   });
 

@@ -33,7 +33,7 @@ describe("a refused peer", () => {
     [
       { reason: "slots-full", noDrop: "disabled" },
       "outbound-slots-full",
-      /drop-peers to auto, and restart the pod/,
+      /drop-peers overrides, to auto, and run .* rollout --restart/,
     ],
     [
       { reason: "slots-full", noDrop: "backoff", retryInSeconds: 590 },
@@ -50,7 +50,7 @@ describe("a refused peer", () => {
     [
       { reason: "stale-connection", noDrop: "disabled" },
       "dead-connection",
-      /dead or auto, and restart the pod/,
+      /dead or auto, and run .* rollout --restart/,
     ],
     [{ reason: "remote-stale" }, "dead-connection", /the other agent drops it/],
   ] as const)

@@ -1,4 +1,4 @@
-import type { Survey, Validator } from "../../../cli/rollout/CoreSurvey.ts";
+import type { Survey, Validator } from "../../../cli/network/Survey.ts";
 import { decideRestart } from "../../../cli/rollout/decideRestart.ts";
 import { keysOf, type QuorumSet } from "../../../lib/contract/QuorumSet.ts";
 import type { Figure } from "../../report/Figure.ts";
@@ -85,7 +85,7 @@ function surveyOf({ peersOf, setOf }: Shape, size: number): Survey {
     now: 0,
     validators,
     names: new Map(),
-    heardSince: new Map([...sets.keys()].map((key) => [key, ledger])),
+    heardSince: new Map(validators.map(({ name }) => [name, ledger])),
   };
 }
 

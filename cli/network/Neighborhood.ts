@@ -1,21 +1,12 @@
 import { Memo } from "../../lib/memo/Memo.ts";
-import { mayShareNetwork, mayVote } from "../../webhook/provision/survey/podHealth.ts";
-import { CoreNetwork } from "../network/CoreNetwork.ts";
-import { type CoreReport, isClosing } from "../network/CoreReport.ts";
-import type { Survey, Validator } from "./CoreSurvey.ts";
+import { mayVote } from "../../webhook/provision/survey/podHealth.ts";
+import { CoreNetwork } from "./CoreNetwork.ts";
+import type { CoreReport } from "./CoreReport.ts";
+import { haveOneController, mayBeOnOneNetwork } from "./Sighting.ts";
+import { groupValidators, sightingOf, type Survey, type Validator } from "./Survey.ts";
 
-function haveOneController(one: Validator, other: Validator): boolean {
-  const [first, second] = [one, other].map(
-    ({ pod }) => pod.metadata.ownerReferences?.find(({ controller }) => controller === true)?.uid,
-  );
-  return first !== undefined && first === second;
-}
-
-/** By passphrase if both Cores answer, or else by label. */
-function mayBeOnOneNetwork(one: Validator, other: Validator): boolean {
-  if (one.core.state === "answers" && other.core.state === "answers")
-    return one.core.report.network === other.core.report.network;
-  return mayShareNetwork(one.pod, other.pod);
+function besides(target: Validator, all: readonly Validator[]): readonly Validator[] {
+  return all.filter((other) => other !== target && mayBeOnOneNetwork(sightingOf(target), sightingOf(other)));
 }
 
 /**
@@ -29,11 +20,11 @@ export class Neighborhood {
   readonly #networks = new Memo<CoreNetwork>();
   /** For each Core, the keys that it follows and that no Core here answered with. */
   readonly #unclaimed = new Memo<readonly string[]>();
-  /** By the pod's name. */
-  #keysSeen: ReadonlyMap<string | undefined, readonly string[]> | undefined;
+  /** The number of each pod's network, by the pod's name. */
+  #groups: ReadonlyMap<string, number> | undefined;
 
   constructor(validators: readonly Validator[]) {
-    const isUp = ({ core }: Validator): boolean => core.state === "answers" && isClosing(core.report);
+    const isUp = (one: Validator): boolean => sightingOf(one).state === "voting";
     this.#validators = validators;
     this.#closing = validators.filter(isUp);
     this.#absent = validators.filter((one) => !isUp(one) && one.core.state !== "standalone");
@@ -60,27 +51,24 @@ export class Neighborhood {
 
   /** The other pods that close the ledgers which the target closes, or should. */
   closingBeside(target: Validator): readonly Validator[] {
-    const others = this.#closing.filter((other) => other !== target && mayBeOnOneNetwork(target, other));
-    const own = this.#reportWithSet(target);
-    if (!own) return others;
-    const { trust } = this.networkOf(own);
-    const followed = [...trust.followedBy(own)];
-    return others.filter(
-      ({ core }) =>
-        core.state === "answers" && followed.some((key) => trust.followedBy(core.report).has(key)),
-    );
+    const others = besides(target, this.#closing);
+    if (!this.#reportWithSet(target)) return others;
+    const groups = (this.#groups ??= new Map(
+      groupValidators(this.#validators).flatMap((group, at) => group.map(({ name }) => [name, at])),
+    ));
+    return others.filter(({ name }) => groups.get(name) === groups.get(target.name));
   }
 
   /** The other pods that close no ledgers, and may be in a quorum with the target or are its replicas. */
   absentBeside(target: Validator, survey: Survey): readonly Validator[] {
-    const others = this.#absent.filter((other) => other !== target && mayBeOnOneNetwork(target, other));
+    const others = besides(target, this.#absent);
     const own = this.#reportWithSet(target);
     if (!own || others.length === 0) return others;
     const { trust } = this.networkOf(own);
     const circle = trust.followersOf(own.key).filter((core) => core === own || !trust.isWatcher(core.key));
     return others.filter((other) => {
       const { core } = other;
-      if (haveOneController(target, other)) return true;
+      if (haveOneController(sightingOf(target), sightingOf(other))) return true;
       if (core.state !== "answers") return this.#mayBeNamed(other, own, circle, survey);
       return circle.some((one) => one !== core.report && trust.followedBy(one).has(core.report.key));
     });
@@ -104,13 +92,12 @@ export class Neighborhood {
       ),
     );
     if (unclaimed.length === 0) return false;
-    this.#keysSeen ??= Map.groupBy(survey.names.keys(), (key) => survey.names.get(key));
-    const seen = this.#keysSeen.get(name) ?? [];
-    if (seen.some((key) => unclaimed.includes(key))) return true;
+    if (unclaimed.some((key) => survey.names.get(own.network)?.get(key) === name)) return true;
     if (!mayVote(pod)) return false;
     // A Core that may still run has the key that it had. One that starts may come with another.
-    if (core.state === "unknown" || core.state === "terminating") return seen.length === 0;
-    const { voters } = network.hearing(survey.heardSince.get(own.key) ?? Infinity);
+    if (core.state === "unknown" || core.state === "terminating")
+      return ![...survey.names.values()].some((pods) => [...pods.values()].includes(name));
+    const { voters } = network.hearing(survey.heardSince.get(network.nameOf(own.key) ?? "") ?? Infinity);
     return unclaimed.some((key) => !voters.has(key));
   }
 }
