@@ -6,7 +6,7 @@ import type { DropReason, PeerSource, RefusalReason } from "../../lib/contract/s
 export interface ApplyGauges {
   /** Core is healthy, or lacks nothing but peers and there are none. */
   readonly healthy: boolean;
-  /** Core's last ledger is old, and it sees no newer one. Absent if Core does not answer or never closed one. */
+  /** Core's last ledger is old, and it sees no newer one. Absent if Core does not answer, or waits for its first ledger. */
   readonly stalled?: boolean | undefined;
   /** The source of the peers in use. */
   readonly source: PeerSource | undefined;

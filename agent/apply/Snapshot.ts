@@ -25,8 +25,8 @@ function hasRecovered(
   { roster }: Snapshot,
   { attempts }: CoreHistory,
 ): boolean {
-  const { isLastResort = true, recoveredAtMs = -Infinity } = roster.standings.get(peer.peerString) ?? {};
-  return !isLastResort && (attempts.at(addresses)?.lastAt ?? Infinity) < recoveredAtMs;
+  const { isStranger = true, recoveredAtMs = -Infinity } = roster.standings.get(peer.peerString) ?? {};
+  return !isStranger && (attempts.at(addresses)?.lastAt ?? Infinity) < recoveredAtMs;
 }
 
 /** Brings the history of dials up to date with a snapshot. */

@@ -42,7 +42,7 @@ export const eventNames = {
   "core.drop": "the agent made Core drop a connection, and why",
   "core.drop.failed": "Core did not take the request to drop a connection",
   "core.drop.backoff": "a drop did not help; the agent drops no more for now",
-  "core.drop.undone": "ledgers stopped after a drop, so the agent gave the slot back",
+  "core.drop.undone": "ledgers stopped after a drop, so the agent undid it",
   "peers.no-room": "Core lacks its quorum and dials nobody, because validators hold its slots",
   "peers.rejected": "a peer answers but is refused: why, and what cures it",
   "peers.applied": "the agent asked Core to connect to all missing peers",

@@ -8,12 +8,16 @@ import { ringDistance } from "../choose/planDialing.ts";
 import { lowestRanked } from "../choose/rendezvous.ts";
 import type { CoreObservation } from "../observe/observeCore.ts";
 import { validatorKey } from "./PeerTarget.ts";
-import { assessQuorumNeed, needsRoom, type QuorumNeed } from "./quorumNeed.ts";
+import { assessQuorumNeed, needsRoom, type QuorumAssessment } from "./quorumNeed.ts";
 
 /** What a listed validator is to Core's quorum. */
 export interface Standing {
+  /** Its node id is in Core's quorum set. */
+  readonly isMember: boolean;
+  /** It is a member only by another tenant's word. */
+  readonly isUnproven: boolean;
   /** It is in another namespace, and not known to be in Core's quorum set. */
-  readonly isLastResort: boolean;
+  readonly isStranger: boolean;
   /** Its Core did not answer the last question. */
   readonly isSilent: boolean;
   /** When its Core answered after it had been silent, in monotonic milliseconds. */
@@ -21,9 +25,8 @@ export interface Standing {
 }
 
 /** The listed validators, compared with Core's quorum set. */
-export interface RosterView {
-  readonly need: QuorumNeed;
-  /** The plan. If Core needs room, validators that matter to its quorum replace those that don't. */
+export interface RosterView extends QuorumAssessment {
+  /** The plan, with the validators that matter to Core's quorum. */
   readonly planned: readonly AnyPeer[];
   /** By peerString. Empty if the quorum is all listed, because no dial then has to make way for another. */
   readonly standings: ReadonlyMap<string, Standing>;
@@ -53,7 +56,7 @@ interface Entry {
 /** The most validators beyond its plan that an agent asks. Others can put any number of entries into the list. */
 const maxAsked = 64;
 
-const noStandings: ReadonlyMap<string, Standing> = new Map();
+const allListed = { need: "listed", hasUnlisted: false, standings: new Map<string, Standing>() } as const;
 
 /** An identity outlasts a move of the pod and a restart of either Core. */
 function identityKey(peer: AnyPeer): string {
@@ -67,6 +70,8 @@ function identityKey(peer: AnyPeer): string {
 export class Roster {
   readonly #options: RosterOptions;
   #identities: ReadonlyMap<string, Identity> = new Map();
+  /** The tenants with a claim that Core's handshake has refuted. Their claims don't count until Core restarts. */
+  readonly #refuted = new Set<string>();
   readonly #candidates = new Memo<readonly AnyPeer[]>();
 
   constructor(options: RosterOptions) {
@@ -76,11 +81,13 @@ export class Roster {
   /** Records the node ids that are known now, and starts the questions for the others. */
   update(peering: Peering, core: CoreObservation): RosterView {
     const { probes, settings } = this.#options;
+    if (core.hasRestarted) this.#refuted.clear();
     if (peering.obstacle || settings.reload === "off") {
       probes.want("roster", []);
-      return { need: "listed", planned: peering.planned, standings: noStandings, nodeIds: new Map() };
+      return { ...allListed, planned: peering.planned, nodeIds: new Map() };
     }
     const entries = this.#entries(peering, core);
+    for (const entry of entries) if (this.#isRefuted(entry, core)) this.#refuted.add(tenantOf(entry.peer));
     const known = entries.flatMap(({ identity, peer }) =>
       identity ? [[identityKey(peer), identity] as const] : [],
     );
@@ -89,19 +96,27 @@ export class Roster {
       entries.flatMap(({ identity, peer }) => (identity ? [[peer.peerString, identity.id]] : [])),
     );
     const awaited = [...(peering.basis?.excluded?.values() ?? [])].filter((why) => why !== "elsewhere");
-    const need = assessQuorumNeed(core.quorum, {
-      claimed: new Set(known.map(([, { id }]) => id)),
-      proven: new Set(known.flatMap(([, { id, isProven }]) => (isProven ? id : []))),
+    const idsOf = (test: (entry: Entry) => boolean): ReadonlySet<string> =>
+      new Set(entries.filter(test).flatMap((entry) => this.#believedId(entry) ?? []));
+    const { hasUnlisted, need } = assessQuorumNeed(core.quorum, {
+      claimed: idsOf(() => true),
+      answering: idsOf((entry) => !this.#isSilent(entry)),
+      proven: idsOf(({ identity }) => identity?.isProven === true),
       unidentified: peering.others.length - known.length + awaited.length,
     });
     if (need === "listed") {
       probes.want("roster", []);
-      return { need, planned: peering.planned, standings: noStandings, nodeIds };
+      return { ...allListed, planned: peering.planned, nodeIds };
     }
     const standings = new Map(entries.map((entry) => [entry.peer.peerString, this.#standingOf(entry, core)]));
-    const planned = needsRoom(need) ? promote(peering.planned, entries, standings) : peering.planned;
+    // The budget limits the dials of a Core that needs room, so its plan may be longer.
+    const ranked = promote(peering, entries, standings);
+    const planned = needsRoom(need) ? ranked : ranked.slice(0, peering.planned.length);
+    // A silent validator of any namespace may be the member that an unhealthy Core lacks.
     const isEager = ({ peer }: Entry): boolean =>
-      needsRoom(need) && planned.includes(peer) && standings.get(peer.peerString)?.isLastResort === false;
+      needsRoom(need) &&
+      planned.includes(peer) &&
+      (peering.health.verdict !== "healthy" || standings.get(peer.peerString)?.isStranger === false);
     const unconnected = entries.filter(({ isConnected, topic }) => !isConnected && topic === "roster");
     probes.want(
       "roster",
@@ -112,10 +127,9 @@ export class Roster {
         isSettled: probes.get("roster", entry.question).id !== undefined,
       })),
     );
-    return { need, planned, standings, nodeIds };
+    return { need, hasUnlisted, planned, standings, nodeIds };
   }
 
-  /** Only the administrator names static peers. */
   /** The planned peers, then the nearest on the ring, trusted ones first. */
   #rank({ others, planned, self }: Pick<Peering, "others" | "planned" | "self">): readonly AnyPeer[] {
     if (planned.length === others.length) return planned;
@@ -126,6 +140,7 @@ export class Roster {
     return [...planned, ...nearest.filter(({ peerString }) => !addresses.has(peerString))];
   }
 
+  /** Only the administrator names static peers. */
   #isTrusted(peer: AnyPeer): boolean {
     const isOwn = peer.cluster === undefined && tenantOf(peer) === this.#options.settings.pod.namespace;
     return isOwn || peer.nodeType === "External";
@@ -162,31 +177,61 @@ export class Roster {
     return id === undefined || id === before?.id ? before : { id, isProven: this.#isTrusted(peer) };
   }
 
-  #standingOf({ identity, peer, question, topic }: Entry, { quorum }: CoreObservation): Standing {
-    const { failure, hasRecovered, sinceMs } = this.#options.probes.get(topic, question);
-    const isMember = identity !== undefined && quorum?.members.has(identity.id) === true;
+  /** True if the validator has answered as a member, and Core has found another node id at the same address. */
+  #isRefuted({ identity, isConnected, question, topic }: Entry, { quorum }: CoreObservation): boolean {
+    const { id } = this.#options.probes.get(topic, question);
+    return isConnected && id !== undefined && id !== identity?.id && quorum?.members.has(id) === true;
+  }
+
+  #believedId({ identity, peer }: Entry): string | undefined {
+    return identity?.isProven === true || !this.#refuted.has(tenantOf(peer)) ? identity?.id : undefined;
+  }
+
+  #isSilent({ isConnected, question, topic }: Entry): boolean {
+    return !isConnected && this.#options.probes.get(topic, question).failure !== undefined;
+  }
+
+  #standingOf(entry: Entry, { quorum }: CoreObservation): Standing {
+    const { hasRecovered, sinceMs } = this.#options.probes.get(entry.topic, entry.question);
+    const isMember = quorum?.members.has(this.#believedId(entry) ?? "") === true;
     return {
-      isLastResort: !isMember && !this.#isTrusted(peer),
-      isSilent: failure !== undefined,
+      isMember,
+      isUnproven: isMember && entry.identity?.isProven === false,
+      isStranger: !isMember && !this.#isTrusted(entry.peer),
+      isSilent: this.#isSilent(entry),
       recoveredAtMs: hasRecovered && sinceMs,
     };
   }
 }
 
-/** A plan of the same size, in which last resorts have made way for other validators that have answered. */
+/** The plan, with up to as many identified validators ahead of its strangers: members first, in the order of the ring. */
 function promote(
-  planned: readonly AnyPeer[],
+  { planned, self }: Peering,
   entries: readonly Entry[],
   standings: RosterView["standings"],
 ): readonly AnyPeer[] {
-  const isLastResort = ({ peerString }: AnyPeer): boolean => standings.get(peerString)?.isLastResort ?? true;
+  const isStranger = ({ peerString }: AnyPeer): boolean => standings.get(peerString)?.isStranger ?? true;
+  const distanceOf = ringDistance(self);
+  const rankOf = (peer: AnyPeer): number =>
+    distanceOf(peer) + (standings.get(peer.peerString)?.isMember === true ? 0 : 2 ** 32);
   const spares = entries.flatMap(({ identity, peer }) =>
-    identity && !isLastResort(peer) && !planned.includes(peer) ? peer : [],
+    identity && !isStranger(peer) && !planned.includes(peer) ? peer : [],
   );
-  const ranked = [
-    ...planned.filter((peer) => !isLastResort(peer)),
-    ...spares,
-    ...planned.filter(isLastResort),
+  return [
+    ...planned.filter((peer) => !isStranger(peer)),
+    ...spares.toSorted((a, b) => rankOf(a) - rankOf(b)).slice(0, planned.length),
+    ...planned.filter(isStranger),
   ];
-  return ranked.slice(0, planned.length);
+}
+
+/** The node ids of the listed validators. Another tenant's claim does not make an outside member one of them. */
+export function listedIds(
+  { nodeIds, standings }: RosterView,
+  { quorum }: CoreObservation,
+): ReadonlySet<string> {
+  const listed = [...nodeIds].filter(([peerString, id]) => {
+    const { isStranger = false, isUnproven = false } = standings.get(peerString) ?? {};
+    return quorum?.members.has(id) !== true || !(isStranger || isUnproven);
+  });
+  return new Set(listed.map(([, id]) => id));
 }

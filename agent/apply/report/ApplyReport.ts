@@ -115,12 +115,13 @@ export class ApplyReport {
     return this.#problems.dueIn(now);
   }
 
-  #reportProgress({ isProvisional, peering, peers, problems }: Outcome, now: number): void {
+  #reportProgress(outcome: Outcome, now: number): void {
+    const { isProvisional, peering, peers, problems } = outcome;
     if (!peering.chosen || peering.obstacle || isProvisional) return;
     const lacksPeers =
       (problems.noPeers ?? problems.omission) !== undefined && !peers.some(({ planned }) => planned);
     if (lacksPeers) this.#withdraw();
-    else this.#reportPeers(peering.chosen, peers, now);
+    else this.#reportPeers(peering.chosen, outcome, now);
   }
 
   #reportClaimants({ claimants }: Peering, now: number): void {
@@ -140,7 +141,7 @@ export class ApplyReport {
     this.#log.warn({ event: "peers.special", count: special.length }, note);
   }
 
-  #reportPeers({ hash, since, source }: ChosenPeers, peers: readonly PeerStatus[], now: number): void {
+  #reportPeers({ hash, since, source }: ChosenPeers, { isIncomplete, peers }: Outcome, now: number): void {
     const planned = peers.filter((peer) => peer.planned);
     const open = planned.filter(({ state }) => state !== "connected");
     if (!open.some(({ state }) => state === "missing") && this.#applied !== hash) {
@@ -152,11 +153,12 @@ export class ApplyReport {
     }
     if (this.#applied !== hash) return;
     this.#unreached.retain(open.map(({ peerString }) => peerString));
-    if (open.length === 0) this.#confirm(hash, planned.length, now - since);
-    else this.#unconfirm(hash, open);
+    if (isIncomplete) this.#withdraw();
+    if (open.length > 0) this.#unconfirm(hash, open);
+    else if (!isIncomplete) this.#confirm(hash, planned.length, now - since);
   }
 
-  /** A plan without peers confirms nothing if there should be some. */
+  /** A plan confirms nothing if it lacks peers that Core should have. */
   #withdraw(): void {
     this.#confirmed = undefined;
     this.#reported.forget("confirmed");

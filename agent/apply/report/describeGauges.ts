@@ -14,7 +14,7 @@ export function describeGauges({ core, peering, peers, problems }: Outcome, diff
   const isAlone = isUsable && planned.length === 0 && info !== undefined && isSelfSufficient(info);
   return {
     healthy: healthy || isAlone,
-    stalled: info && info.ledgerNumber > 1 ? isStalled(info) : undefined,
+    stalled: info && (info.ledgerNumber > 1 || info.state === "Catching up") ? isStalled(info) : undefined,
     source: chosen?.source,
     planned: planned.length,
     connected: planned.filter(({ state }) => state === "connected").length,

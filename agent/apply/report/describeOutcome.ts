@@ -22,6 +22,8 @@ export interface Outcome {
   readonly dialBudget: number | undefined;
   /** True while the plan still depends on the answers of other Cores. */
   readonly isProvisional: boolean;
+  /** Core lacks its quorum, and the plan leaves out validators that may complete it. */
+  readonly isIncomplete: boolean;
 }
 
 interface OutcomeInput {
@@ -47,10 +49,24 @@ export function describeOutcome(
   settings: Pick<AgentSettings, "candidate" | "pod">,
 ): Outcome {
   const { core, peering, stale } = snapshot;
-  const { budget, problems: slotProblems, refusals, targets = snapshot.targets } = plan.slots ?? {};
+  const {
+    budget,
+    isIncomplete = false,
+    problems: slotProblems,
+    refusals,
+    targets = snapshot.targets,
+  } = plan.slots ?? {};
   const peers = describePeers(targets, (addresses) => attempts.at(addresses), now).map((status) =>
     withRefusal(status, refusals?.get(status.peerString), staleConnectionOf(status.peerString, stale)),
   );
   const problems = { ...findProblems({ ...snapshot, targets, silent }, settings), ...slotProblems };
-  return { core, peering, peers, problems, dialBudget: budget, isProvisional: isProvisional(snapshot) };
+  return {
+    core,
+    peering,
+    peers,
+    problems,
+    dialBudget: budget,
+    isIncomplete,
+    isProvisional: isProvisional(snapshot),
+  };
 }

@@ -4,8 +4,8 @@ import type { StaleConnection } from "../identify/StaleConnections.ts";
 
 /** The cause, why the agent does not remove it, and the cure, as part of a sentence. */
 export function describeRefusal({ cure, noDrop, reason }: PeerRefusal): string {
-  const restraint = noDrop === undefined ? "" : `; the agent drops no peer, because ${noDropReasons[noDrop]}`;
-  return `it answers, but ${refusalReasons[reason]}${restraint}; ${cure}`;
+  const objection = noDrop === undefined ? "" : `; the agent drops no peer, because ${noDropReasons[noDrop]}`;
+  return `it answers, but ${refusalReasons[reason]}${objection}; ${cure}`;
 }
 
 /** A peer's status with what is known of its refusal and of a stale connection. */

@@ -5,7 +5,7 @@ import type { AgentSettings } from "../../agentSettings.ts";
 import type { ReadonlyHistory } from "../history/CoreHistory.ts";
 import type { PeerTarget } from "../identify/PeerTarget.ts";
 import type { Snapshot } from "../Snapshot.ts";
-import type { Bystander, Connection } from "./Connection.ts";
+import type { Connection } from "./Connection.ts";
 
 export type SlotSettings = Pick<AgentSettings, "dropPeers" | "maxDialedPeers" | "pod" | "reload">;
 
@@ -35,8 +35,8 @@ export interface RoomDrop {
   readonly reason: Extract<DropReason, "room">;
   readonly connection: Connection;
   readonly target: PeerTarget;
-  /** Core's other outside peers, and whether it needs each. */
-  readonly bystanders: readonly Bystander[];
+  /** Core's other outside peers. */
+  readonly bystanders: readonly Connection[];
 }
 
 /** Dials a dropped peer once more. */
@@ -45,11 +45,9 @@ interface Offer {
   readonly connection: Connection;
 }
 
-/** Gives a slot back to the outside peer that lost it through a drop. */
+/** Restores the outside peer that lost its slot through a drop, because ledgers have stopped. */
 export interface Undo {
   readonly do: "undo";
-  /** `stalled`: ledgers stopped. `evicted`: Core took the dropped peer back in place of one that it needs. */
-  readonly why: "stalled" | "evicted";
   /** The node id of the peer that was dropped. */
   readonly droppedId: string;
   /** The validator that got the slot, as validatorKey names it, and its connection if that has to go. */

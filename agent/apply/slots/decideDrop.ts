@@ -1,8 +1,8 @@
 import type { DropsStatus } from "../../../lib/contract/status/AgentStatus.ts";
 import type { DropReason, NoDropReason } from "../../../lib/contract/status/statusCodes.ts";
+import type { MessageCounts } from "../../core/CoreApi.ts";
 import type { OutboundPeer } from "./describeOutbound.ts";
-import type { Contribution } from "./messageRates.ts";
-import type { Bystander, Connection } from "./Connection.ts";
+import type { Connection } from "./Connection.ts";
 import { reservedSlots } from "./slotUse.ts";
 
 /** A validator answers at its new address with the node id of a connection to its former pod, which does not answer. */
@@ -27,8 +27,10 @@ interface FullSlots {
   /** The number of outbound peers that Core had when it refused. */
   readonly slots: number;
   readonly outbound: readonly OutboundPeer[];
-  /** What each peer gives, by node id. Undefined while that is being measured. */
-  readonly contributions: ReadonlyMap<string, Contribution> | "unreadable" | undefined;
+  /** What each peer has brought, by node id. Undefined if it can't be read. */
+  readonly messages: ReadonlyMap<string, MessageCounts> | undefined;
+  /** The last dropped peer without which ledgers stopped. */
+  readonly neededId: string | undefined;
   /** Milliseconds since the last refusal. */
   readonly sinceLast: number;
   /** It is not this peer's turn, an earlier drop has no result yet, or a connection may still turn out to be a listed peer's. */
@@ -42,30 +44,26 @@ export type DropInput = (DeadConnection | FullSlots) & {
 };
 
 export type DropDecision =
-  | { readonly drop: Connection; readonly reason: DropReason; readonly bystanders?: readonly Bystander[] }
+  | { readonly drop: Connection; readonly reason: DropReason; readonly bystanders?: readonly Connection[] }
   | { readonly drop?: undefined; readonly reason: NoDropReason };
 
 /** Milliseconds for which a refusal counts as evidence. */
 export const evidenceLifetimeMs = 15_000;
 
-/** A younger connection may not have seen a ledger yet. */
-const provingSeconds = 6;
-
 /**
- * The peer that gives least goes first. Of equals, the youngest that has seen a ledger goes, because Core dials preferred
- * peers before others. While Core searches for its quorum, the oldest goes, because the youngest is Core's latest try.
+ * The peer that has brought the fewest new messages per second goes first. That is only a guess at which one Core can
+ * spare, because Core counts transactions together with votes (OverlayManagerImpl::recordMessageMetric, v27.1.0).
+ *
+ * Of equals, the youngest goes, because Core dials preferred peers before others. While Core searches for its quorum, the
+ * oldest goes, because the youngest is Core's latest try.
  */
-function leastGivingFirst(
-  contributions: ReadonlyMap<string, Contribution>,
-  isSearching: boolean,
-): (a: OutboundPeer, b: OutboundPeer) => number {
-  const rate = ({ id }: OutboundPeer, kind: "uniqueRate" | "duplicateRate"): number =>
-    contributions.get(id)?.[kind] ?? 0;
+function quietestFirst({ isOutOfSync, messages }: FullSlots): (a: OutboundPeer, b: OutboundPeer) => number {
+  const rate = ({ ageSeconds, id }: OutboundPeer, kind: keyof MessageCounts): number =>
+    (messages?.get(id)?.[kind] ?? 0) / (ageSeconds + 1);
   return (a, b) =>
-    rate(a, "uniqueRate") - rate(b, "uniqueRate") ||
-    rate(a, "duplicateRate") - rate(b, "duplicateRate") ||
-    Number(a.ageSeconds < provingSeconds) - Number(b.ageSeconds < provingSeconds) ||
-    (a.ageSeconds - b.ageSeconds) * (isSearching ? -1 : 1) ||
+    rate(a, "unique") - rate(b, "unique") ||
+    rate(a, "duplicate") - rate(b, "duplicate") ||
+    (a.ageSeconds - b.ageSeconds) * (isOutOfSync ? -1 : 1) ||
     (a.id < b.id ? -1 : 1);
 }
 
@@ -78,25 +76,20 @@ function findObjection(input: FullSlots, quorumSet: ReadonlySet<string>): NoDrop
 }
 
 function makeRoom(input: FullSlots): DropDecision {
-  const { contributions, outbound, quorumSet, slots } = input;
+  const { messages, neededId, outbound, quorumSet, slots } = input;
   if (!quorumSet) return { reason: "no-quorum-set" };
   const objection = findObjection(input, quorumSet);
   if (objection !== undefined) return { reason: objection };
   const others = outbound.filter(({ isListed }) => !isListed);
   const unprotected = others.filter((peer) => !peer.isSpared && !quorumSet.has(peer.id));
-  if (unprotected.length === 0) return { reason: "protected" };
+  const [victim] = unprotected.toSorted(quietestFirst(input));
+  if (!victim) return { reason: others.some(({ id }) => id === neededId) ? "needed" : "protected" };
   if (others.length <= reservedSlots(slots)) return { reason: "reserved" };
-  if (contributions === "unreadable") return { reason: "no-counts" };
-  if (!contributions) return { reason: "waiting" };
-  const spares = unprotected.filter(({ id }) => contributions.get(id)?.isNeeded === false);
-  const [victim] = spares.toSorted(leastGivingFirst(contributions, input.isOutOfSync));
-  if (!victim) return { reason: "needed" };
+  if (!messages) return { reason: "no-counts" };
   // A connection that is less than a second old may have brought nothing yet.
   const isOutdated = outbound.length < slots || input.sinceLast > evidenceLifetimeMs || victim.ageSeconds < 1;
   if (isOutdated || input.isUnsettled) return { reason: "waiting" };
-  const bystanders = others
-    .filter((peer) => peer !== victim)
-    .map((peer) => ({ id: peer.id, address: peer.address, isNeeded: !spares.includes(peer) }));
+  const bystanders = others.filter((peer) => peer !== victim);
   return { drop: { id: victim.id, address: victim.address }, reason: "room", bystanders };
 }
 
@@ -106,7 +99,7 @@ function makeRoom(input: FullSlots): DropDecision {
  * - A dead connection goes, because Core refuses a second one with the same node id (Peer::recvHello in
  *   src/overlay/Peer.cpp, v27.1.0).
  * - One outbound peer makes room, only for a validator of the agent's namespace or of Core's quorum set. It is never a
- *   listed or static peer, a member of the quorum set, or one that Core depends on. Half of the slots, and at least
+ *   listed or static peer, a member of the quorum set, or one that an undo has restored. Half of the slots, and at least
  *   one, stay with other peers.
  * - Other namespaces get one slot in this way, because a pod that only forwards to a member passes for that member.
  * - A Core that is out of sync tries a new peer each minute (OverlayManagerImpl::tick). Only a member of its quorum set

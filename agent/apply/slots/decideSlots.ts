@@ -1,16 +1,18 @@
 import type { PeerRefusal, SlotProblems } from "../../../lib/contract/status/AgentStatus.ts";
 import { isWanted, type PeerTarget } from "../identify/PeerTarget.ts";
 import { needsRoom } from "../identify/quorumNeed.ts";
+import { applyBudget, omitsMembers } from "./applyBudget.ts";
+import { decideYield } from "./decideYield.ts";
+import { findEssentialMembers } from "./essentialMembers.ts";
 import { findSlotProblems } from "./findSlotProblems.ts";
 import { decideFollowUp } from "./followUp.ts";
-import { decideGiveBack } from "./giveBack.ts";
 import { helpSearch } from "./helpSearch.ts";
-import { leaveRoom } from "./leaveRoom.ts";
+import { lacksQuorum } from "./lacksQuorum.ts";
 import { limitTargets } from "./limitTargets.ts";
 import { planDrop } from "./planDrop.ts";
 import type { SearchStep } from "./SearchStep.ts";
 import type { SlotsInput, SlotStep } from "./SlotsInput.ts";
-import { slotUseOf } from "./slotUse.ts";
+import { type SlotUse, slotUseOf, uncalledLimit } from "./slotUse.ts";
 import { othersTurnMs } from "./takeTurns.ts";
 
 /** Who gets Core's outbound slots. */
@@ -27,9 +29,23 @@ export interface SlotsDecision {
   readonly refusals: ReadonlyMap<string, PeerRefusal>;
   /** The most outbound connections that the agent asks for; undefined if Core needs no room. */
   readonly budget: number | undefined;
+  /** Core lacks its quorum, and the plan leaves out validators that may complete it. */
+  readonly isIncomplete: boolean;
   readonly problems: SlotProblems;
   /** Milliseconds until the decision may change by itself, or Infinity. */
   readonly dueIn: number;
+}
+
+/** Between two reconciles while Core may need help at any moment: the time of one ledger. */
+const watchMs = 5_000;
+
+/** True if Core may need outside peers, and has few. decideDelay watches a Core that is not healthy. */
+function needsWatching({ outside }: SlotUse, { snapshot: { peering, roster } }: SlotsInput): boolean {
+  const isExposed =
+    (needsRoom(roster.need) || roster.hasUnlisted) &&
+    peering.others.length > 0 &&
+    outside.length <= uncalledLimit;
+  return isExposed && peering.health.verdict === "healthy";
 }
 
 /**
@@ -39,7 +55,9 @@ export interface SlotsDecision {
 export function decideSlots(input: SlotsInput): SlotsDecision {
   const { history, now, snapshot } = input;
   const use = slotUseOf(input);
-  const room = leaveRoom(limitTargets(input), use, input);
+  const limited = limitTargets(input);
+  const essential = findEssentialMembers(limited, input);
+  const room = applyBudget(limited, essential, use, input);
   const { targets } = room;
 
   const missing = targets.filter((target) => isWanted(target) && !target.connection);
@@ -48,17 +66,19 @@ export function decideSlots(input: SlotsInput): SlotsDecision {
     .filter(({ ms }) => ms > 0);
   const held = new Set([...room.held, ...waits.map(({ target }) => target.peer.peerString)]);
 
-  const giveBack = decideGiveBack(use, input);
+  const yielding = decideYield(essential, use, input);
   const drops = planDrop({ ...input, snapshot: { ...snapshot, targets } }, held);
-  const search = helpSearch(use, giveBack.noRoom !== undefined, input);
+  const search = helpSearch(use, input);
+  const watchIn = needsWatching(use, input) ? watchMs : Infinity;
   return {
     targets,
     held,
-    step: decideFollowUp(input) ?? giveBack.step ?? drops.drop ?? search.step,
+    step: decideFollowUp(input) ?? yielding.step ?? drops.drop ?? search.step,
     sought: search.sought,
     refusals: drops.refusals,
     budget: needsRoom(snapshot.roster.need) ? use.budget : undefined,
-    problems: findSlotProblems(giveBack.noRoom, input),
-    dueIn: Math.min(room.dueIn, giveBack.dueIn, drops.dueIn, search.dueIn, ...waits.map(({ ms }) => ms)),
+    isIncomplete: lacksQuorum(input) && omitsMembers(targets, input),
+    problems: findSlotProblems(yielding.noRoom, input),
+    dueIn: Math.min(room.dueIn, watchIn, drops.dueIn, search.dueIn, ...waits.map(({ ms }) => ms)),
   };
 }

@@ -3,10 +3,10 @@ import type { AgentSettings } from "../../agentSettings.ts";
 import { type CoreApi, type CorePeer, isOutbound } from "../../core/CoreApi.ts";
 import type { CoreHistory } from "../history/CoreHistory.ts";
 import { isRefused, validatorKey } from "../identify/PeerTarget.ts";
-import { needsRoom } from "../identify/quorumNeed.ts";
+import { listedIds } from "../identify/Roster.ts";
 import type { Snapshot } from "../Snapshot.ts";
 import { evidenceLifetimeMs } from "./decideDrop.ts";
-import type { Trial, TrialEvidence } from "./history/judgeTrial.ts";
+import type { PendingDrop, DropEvidence } from "./history/judgeDrop.ts";
 import type { SlotSample } from "./history/Refusals.ts";
 import type { SlotHistory } from "./history/SlotHistory.ts";
 import { lacksQuorum } from "./lacksQuorum.ts";
@@ -22,9 +22,6 @@ interface ObserveOptions {
 /** Before the agent asks again for a count that Core failed to give. */
 const sampleRetryMs = 60_000;
 
-/** An older sample of messages says too little about the present. */
-const sampleLifetimeMs = 60_000;
-
 /** Reads Core's count of refusals. Resolves with undefined if Core fails to give it, and for a minute afterward. */
 export async function sampleSlots(
   connections: readonly CorePeer[],
@@ -39,46 +36,31 @@ export async function sampleSlots(
   return undefined;
 }
 
-async function sampleMessages(
-  { clock, core }: ObserveOptions,
-  slots: SlotHistory,
-  signal: AbortSignal,
-): Promise<void> {
-  const answer = await core.messageCounts(signal);
-  if (!answer.ok) {
-    slots.messages = "unreadable";
-    return;
-  }
-  const last = { counts: answer.value, at: clock.monotonic() };
-  const first = typeof slots.messages === "object" ? slots.messages.first : last;
-  slots.messages = { first: last.at - first.at < sampleLifetimeMs ? first : last, last };
-}
-
 function observeSearch(snapshot: Snapshot, { clock, settings }: ObserveOptions, history: CoreHistory): void {
   const { core, roster } = snapshot;
-  const { ours } = slotUseOf({ history, settings, snapshot });
-  const ids = new Set(roster.nodeIds.values());
+  const { validators } = slotUseOf({ history, settings, snapshot });
+  const ids = listedIds(roster, core);
   history.slots.search.observe(
     core.connections.filter(isOutbound),
-    (peer) => ours.includes(peer) || ids.has(peer.id),
+    (peer) => validators.includes(peer) || ids.has(peer.id),
     !lacksQuorum({ history, snapshot, wallTime: clock.now() }),
   );
 }
 
-function evidenceOf(trial: Trial, { core, targets }: Snapshot, { refusals }: SlotHistory): TrialEvidence {
+function evidenceOf(drop: PendingDrop, { core, targets }: Snapshot, { refusals }: SlotHistory): DropEvidence {
   const { answer, connection, peer } =
-    targets.find((each) => validatorKey(each.peer) === trial.validator) ?? {};
+    targets.find((each) => validatorKey(each.peer) === drop.validator) ?? {};
   return {
     address: answer?.address,
     connectedId: connection?.authenticated ? connection.id : undefined,
     refusal: peer && refusals.get(peer.peerString),
-    hasReturned: core.connections.some((each) => isOutbound(each) && each.id === trial.droppedId),
+    hasReturned: core.connections.some((each) => isOutbound(each) && each.id === drop.droppedId),
   };
 }
 
 /**
  * Records in the history which outside peers Core has, why measured dials failed, what came of earlier drops, and what
- * each peer gives if a drop may follow. It sends Core no request unless a peer is refused.
+ * each peer has brought if a drop may follow. It sends Core no request unless a peer is refused.
  */
 export async function observeSlots(
   snapshot: Snapshot,
@@ -95,7 +77,7 @@ export async function observeSlots(
   if (snapshot.peering.health.verdict === "healthy") slots.healthyAt = snapshot.at;
   if (info.ok && info.value.ledgerNumber !== slots.ledger?.number)
     slots.ledger = { number: info.value.ledgerNumber, seenAt: snapshot.at };
-  if (needsRoom(snapshot.roster.need)) observeSearch(snapshot, options, history);
+  if (snapshot.roster.need !== "listed") observeSearch(snapshot, options, history);
 
   const refused = snapshot.targets.filter(isRefused);
   refusals.observe(
@@ -108,7 +90,7 @@ export async function observeSlots(
   for (const { peer } of ended) refusals.ended(peer.peerString, after, now);
 
   droppedPeers.observe(connections, now);
-  for (const id of dropBackoff.observe((trial) => evidenceOf(trial, snapshot, slots), now))
+  for (const id of dropBackoff.observe((drop) => evidenceOf(drop, snapshot, slots), now))
     droppedPeers.spare(id);
 
   const mayDrop = refused.some(({ peer }) => {
@@ -117,5 +99,7 @@ export async function observeSlots(
       cause === "slots-full" && now - lastAt <= evidenceLifetimeMs && !dropBackoff.of(validatorKey(peer), now)
     );
   });
-  if (mayDrop && dropSettingOf(settings) === "auto") await sampleMessages(options, slots, signal);
+  if (!mayDrop || dropSettingOf(settings) !== "auto") return;
+  const counts = await options.core.messageCounts(signal);
+  slots.messages = counts.ok ? counts.value : undefined;
 }

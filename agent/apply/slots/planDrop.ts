@@ -8,8 +8,7 @@ import type { Snapshot } from "../Snapshot.ts";
 import { decideDrop, type DropDecision, evidenceLifetimeMs } from "./decideDrop.ts";
 import { describeOutbound } from "./describeOutbound.ts";
 import type { Refusal } from "./history/Refusals.ts";
-import { lacksQuorum } from "./lacksQuorum.ts";
-import { measureContributions } from "./messageRates.ts";
+import { isStarting, lacksQuorum } from "./lacksQuorum.ts";
 import { dropSettingOf, isOwnNamespace, type SlotsInput, type SlotStep } from "./SlotsInput.ts";
 
 interface DropPlan {
@@ -100,7 +99,7 @@ function decideRoom(
 ): DropDecision {
   const { history, now, settings, snapshot } = input;
   const { core, peering, roster, targets } = snapshot;
-  const { dropBackoff, droppedPeers, messages } = history.slots;
+  const { dropBackoff, droppedPeers, messages, undone } = history.slots;
   const isOwn = (peer: AnyPeer): boolean => isOwnNamespace(peer, settings);
   // If Core reaches a validator through a Service, only its node id identifies the connection.
   const unidentified = targets.filter(
@@ -119,8 +118,8 @@ function decideRoom(
   );
   const awaitsId = unidentified.some(({ peer }) => hasNewcomer || isOwn(peer));
   const isDialing = target.connection !== undefined || refusal.cause !== "slots-full";
-  // One ledger does not show yet whom a Core depends on that has just found its quorum.
-  const isProving = peering.health.reason === "proving" && !core.quorum?.members.has(target.answer?.id ?? "");
+  // The undo can't guard a drop before Core's first ledger, and any outside peer may be its way there.
+  const isTooEarly = roster.need === "outside" && isStarting(input) && lacksQuorum(input);
   return decideDrop({
     cause: "slots-full",
     setting: dropSettingOf(settings),
@@ -132,13 +131,11 @@ function decideRoom(
     quorumSet: core.quorum?.members,
     slots: refusal.slots,
     outbound,
-    contributions:
-      typeof messages === "object"
-        ? measureContributions(core.connections, messages.first, messages.last)
-        : messages,
+    messages,
+    neededId: undone?.id,
     sinceLast: now - refusal.lastAt,
     isUnsettled:
-      isHeld || isDialing || isProving || dropBackoff.isWaiting || droppedPeers.isWaiting || awaitsId,
+      isHeld || isDialing || isTooEarly || dropBackoff.isWaiting || droppedPeers.isWaiting || awaitsId,
   });
 }
 

@@ -7,18 +7,15 @@ import type { SlotsInput } from "./SlotsInput.ts";
 export interface SlotUse {
   /** Core's TARGET_PEER_CONNECTIONS, as far as the agent knows. */
   readonly slots: number;
-  readonly hasInbound: boolean;
   /** Core dials by itself while it has fewer outbound peers. */
-  readonly limit: number;
+  readonly coreLimit: number;
   /** The number of its authenticated outbound peers. */
   readonly outbound: number;
   /** Those that are listed validators. The agent can't tell who dialed them, so it counts them all as its own. */
-  readonly ours: readonly CorePeer[];
+  readonly validators: readonly CorePeer[];
   /** The others. */
   readonly outside: readonly CorePeer[];
-  /** The most validators that leave Core room. */
-  readonly share: number;
-  /** The agent dials while it has fewer. */
+  /** The agent dials while Core has fewer outbound validators. */
   readonly budget: number;
 }
 
@@ -37,21 +34,23 @@ export function reservedSlots(slots: number): number {
   return Math.max(1, Math.floor(slots / 2));
 }
 
-export function measureSlotUse(
+function measureSlotUse(
   connections: readonly CorePeer[],
-  isOurs: (connection: CorePeer) => boolean,
+  isValidator: (connection: CorePeer) => boolean,
   slots: number,
 ): SlotUse {
   const outbound = connections.filter(isOutbound);
-  const { ours = [], outside = [] } = Object.groupBy(outbound, (each) => (isOurs(each) ? "ours" : "outside"));
+  const { validators = [], outside = [] } = Object.groupBy(outbound, (each) =>
+    isValidator(each) ? "validators" : "outside",
+  );
   const hasInbound = connections.some(
     ({ authenticated, direction }) => authenticated && direction === "inbound",
   );
-  const limit = hasInbound ? slots : Math.min(slots, uncalledLimit);
-  const share = Math.max(1, Math.min(limit - 1, slots - reservedSlots(slots)));
+  const coreLimit = hasInbound ? slots : Math.min(slots, uncalledLimit);
   // Core may have fewer slots than the agent thinks. Until it holds one by itself, a third dial could take its last.
-  const budget = outside.length > 0 ? share : Math.min(share, uncalledLimit - 1);
-  return { slots, hasInbound, limit, outbound: outbound.length, ours, outside, share, budget };
+  const certainLimit = outside.length > 0 ? coreLimit : Math.min(slots, uncalledLimit);
+  const budget = Math.max(1, Math.min(certainLimit - 1, slots - reservedSlots(slots)));
+  return { slots, coreLimit, outbound: outbound.length, validators, outside, budget };
 }
 
 /** Core does not show its configuration. Until it refuses a peer for lack of a slot, MAX_DIALED_PEERS stands for it. */

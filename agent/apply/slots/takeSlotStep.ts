@@ -7,7 +7,7 @@ import { validatorKey } from "../identify/PeerTarget.ts";
 import { dialAddressOf } from "../plan/nextDialAddress.ts";
 import type { Snapshot } from "../Snapshot.ts";
 import type { Connection } from "./Connection.ts";
-import { maxYields, restraintMs } from "./giveBack.ts";
+import { maxYields } from "./decideYield.ts";
 import { lacksQuorum } from "./lacksQuorum.ts";
 import { sampleSlots } from "./observeSlots.ts";
 import { isOwnNamespace, type RoomDrop, type SlotStep, type Undo } from "./SlotsInput.ts";
@@ -76,7 +76,7 @@ async function makeRoom({ bystanders, connection, target }: RoomDrop, context: S
 }
 
 async function undoDrop(
-  { droppedId, restored, taken, validator, why }: Undo,
+  { droppedId, restored, taken, validator }: Undo,
   context: StepContext,
 ): Promise<void> {
   const { clock, events, log } = context.options;
@@ -86,10 +86,9 @@ async function undoDrop(
   const now = clock.monotonic();
   slots.droppedPeers.forget(droppedId);
   slots.droppedPeers.spare(restored.id);
-  slots.nextDialAt = Math.max(slots.nextDialAt, now + restoreMs);
-  if (why === "evicted") return;
+  slots.nextDialAt = now + restoreMs;
   slots.undone = { ...restored, until: slots.dropBackoff.undone(validator, now).until };
-  const note = `Core closed no ledger after ${restored.address} lost its slot to ${validator}, so the agent gave the slot back; add ${restored.id} to PREFERRED_PEER_KEYS, or raise TARGET_PEER_CONNECTIONS`;
+  const note = `Core closed no ledger after ${restored.address} lost its slot to ${validator}, so the agent undid the drop; add ${restored.id} to PREFERRED_PEER_KEYS, or raise TARGET_PEER_CONNECTIONS`;
   log.warn(
     { event: "core.drop.undone", nodeId: restored.id, address: restored.address, peer: validator },
     note,
@@ -116,7 +115,6 @@ export async function takeSlotStep(step: SlotStep, context: StepContext): Promis
   const { nextDeadDropAt, slots } = history;
   if (reason === "yield") {
     slots.yieldedAt = [...slots.yieldedAt, now].slice(-maxYields);
-    slots.nextDialAt = now + restraintMs;
     return undefined;
   }
   for (const [id, at] of nextDeadDropAt) if (at <= now) nextDeadDropAt.delete(id);

@@ -245,7 +245,7 @@ export interface NoRoom {
   readonly limit: Count;
   /** The number of outbound peers that are listed validators. */
   readonly validators: Count;
-  /** Why the agent gives no slot back. */
+  /** Why the agent yields no slot. */
   readonly noDrop: NoDropReason;
 }
 
@@ -305,7 +305,7 @@ export interface ApplierStatus extends PeeringProblems {
   readonly peers: readonly PeerStatus[];
   /** Core's own node id. The agent asks for it only while a planned peer is unreached. */
   readonly nodeId?: string | undefined;
-  /** The most outbound connections that the agent asks for now; absent if Core's quorum set is all listed. */
+  /** The most outbound connections that the agent asks for now; absent if the listed validators satisfy Core's quorum set. */
   readonly dialBudget?: Count | undefined;
   /** Agents before 0.3.0 never drop, and don't report it. */
   readonly drops?: DropsStatus;

@@ -150,7 +150,7 @@ export const noDropReasons = {
   foreign: "the peer is neither in this namespace nor in Core's quorum set",
   "foreign-slot": "other namespaces get one slot by a drop, and one drop in 30 minutes",
   searching: "Core is searching for its quorum, and the peer is not in its quorum set",
-  needed: "Core depends on the messages of each peer that could go",
+  needed: "ledgers stopped without the last peer that could go",
   "no-counts": "Core does not show which peers bring it messages",
   "no-quorum-set": "Core's quorum set can't be read",
   reserved: "half of the outbound slots, and at least one, stay with other peers",

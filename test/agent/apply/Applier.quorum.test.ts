@@ -3,10 +3,7 @@ import { afterEach, describe, it } from "node:test";
 import type { Peer } from "../../../lib/contract/Peer.ts";
 import { CoreModel, type CoreModelOptions } from "../../../testkit/core/fake/CoreModel.ts";
 import { makeValidator } from "../../../testkit/fixtures/makeValidator.ts";
-import {
-  ApplierAmongCores,
-  type ApplierAmongCoresOptions,
-} from "../../../testkit/programs/ApplierAmongCores.ts";
+import { ApplierAmongCores } from "../../../testkit/programs/ApplierAmongCores.ts";
 
 const minute = 60_000;
 
@@ -107,13 +104,6 @@ describe("an agent whose Core needs a validator that is not listed", () => {
     scene.network.connect(startOutside("caller", 2, needing("nobody")), scene.core.address);
     await scene.clock.advance(minute);
     assert.deepEqual([ours().length, ours().filter((key) => key.length === 2)], [4, ["v2", "v3", "v4"]]);
-  });
-
-  it("gives the siblings of a starting Core a moment to call", async () => {
-    besideOthers(siblings);
-    scene.run().core.start();
-    await scene.clock.advance(2_500);
-    assert.equal(ours().length, 1);
   });
 
   it("calls a sibling within two seconds of its start, however many dials have failed", async () => {
@@ -222,7 +212,7 @@ describe("an agent whose Core needs a validator that is not listed", () => {
     scene.network.connect(scene.core, stranger.peerString);
   }
 
-  it("gives a slot back once Core has lost its quorum, that of another namespace first", async () => {
+  it("yields a slot once Core has lost its quorum, that of another namespace first", async () => {
     await loseQuorum("auto");
     assert.ok((await longestGap(minute)) < 30);
     assert.deepEqual([dropped()[0], scene.status().core.verdict], ["v20", "healthy"]);
@@ -233,7 +223,7 @@ describe("an agent whose Core needs a validator that is not listed", () => {
     ["an hour", 60 * minute],
     ["to just before Core's start", 100_000],
   ] as const)
-    it(`gives no slot back while ledgers close, although the wall clock is set back ${when}`, async () => {
+    it(`yields no slot while ledgers close, although the wall clock is set back ${when}`, async () => {
       besideOthers(siblings);
       scene.core.start();
       await scene.clock.advance(10_000);
@@ -244,7 +234,7 @@ describe("an agent whose Core needs a validator that is not listed", () => {
       assert.deepEqual(dropped(), []);
     });
 
-  it("gives no slot back while Core is connected to its whole quorum set", async () => {
+  it("yields no slot while Core is connected to its whole quorum set", async () => {
     const core = { knownPeers: [outsideAt(1)], ...needing("v1", "top") };
     scene = new ApplierAmongCores({ validators: 3, environment: { DROP_PEERS: "auto" }, core });
     for (const peer of scene.peers.slice(1)) scene.join(peer, { passive: true, ...needing(peer.name) });
@@ -309,26 +299,36 @@ describe("an agent whose Core's quorum is all listed", () => {
 });
 
 describe("an agent that makes room beside the relay of Core's quorum", () => {
-  interface Slots extends Pick<ApplierAmongCoresOptions, "wrap"> {
+  interface Slots {
     /** The outside peers, oldest first. Those with `relay` in their name pass on the votes of `top`. */
     readonly names: readonly string[];
     readonly preferredKeys?: readonly string[];
     readonly waitMs?: number;
+    /** What each peer that is no relay brings. */
+    readonly transactionsPerSecond?: number;
   }
 
-  async function fillSlots({ names, preferredKeys = [], waitMs = 20_000, wrap }: Slots): Promise<CoreModel> {
+  async function fillSlots({
+    names,
+    preferredKeys = [],
+    waitMs = 20_000,
+    transactionsPerSecond = 0,
+  }: Slots): Promise<CoreModel> {
     const core = { outboundSlots: names.length, preferredKeys, passive: true, ...needing("v1", "top") };
     scene = new ApplierAmongCores({
       validators: 2,
       environment: { DROP_PEERS: "auto" },
       core,
-      ...(wrap && { wrap }),
     });
     scene.join(makeValidator(2), { passive: true, ...needing("v2", "top") });
     const top = startOutside("top", 100, needing("top"));
     scene.core.start();
     for (const [index, name] of names.entries()) {
-      const peer = startOutside(name, index + 1, needing(name.includes("relay") ? "top" : "nobody"));
+      const peer = startOutside(
+        name,
+        index + 1,
+        name.includes("relay") ? needing("top") : { ...needing("nobody"), transactionsPerSecond },
+      );
       if (name.includes("relay")) scene.network.connect(peer, top.address);
       scene.network.connect(scene.core, peer.address);
       await scene.clock.advance(2_000);
@@ -363,32 +363,29 @@ describe("an agent that makes room beside the relay of Core's quorum", () => {
       assert.equal(dropped().filter((key) => key === "preferred").length, 1);
     });
 
-  it("undoes a drop after which ledgers stop, backs off, and says so", async () => {
-    // The counts of messages mislead the agent: all peers look idle.
-    const wrap: Slots["wrap"] = (core) => ({
-      messageCounts: async (signal) => {
-        const result = await core.messageCounts(signal);
-        if (!result.ok) return result;
-        return {
-          ok: true,
-          value: new Map([...result.value.keys()].map((id) => [id, { unique: 0, duplicate: 0 }])),
-        };
-      },
-    });
-    await fillSlots({ names: ["idle-1", "idle-2", "relay"], wrap });
+  it("backs off once ledgers have stopped after two drops, and says so", async () => {
+    const top = await fillSlots({ names: ["idle-1", "idle-2", "relay"], transactionsPerSecond: 2.5 });
     scene.publish();
-    assert.ok((await longestGap(10 * minute)) <= 15);
-    assert.deepEqual(
-      [dropped(), outbound()],
-      [
-        ["relay", "v2"],
-        ["idle-1", "idle-2", "relay"],
-      ],
-    );
+    for (let ms = 0; ms < minute && dropped().length < 3; ms += 100) await scene.clock.advance(100);
+    top.stop();
+    await scene.clock.advance(20_000);
+    top.start();
+    scene.network.connect(top, outsideAt(3));
+    await scene.clock.advance(10 * minute);
+    assert.deepEqual(outbound(), ["idle-1", "idle-2", "relay"]);
     assert.deepEqual(
       [scene.status().undoneDrop?.nodeId, scene.status().peers[0]?.refusal?.noDrop],
-      ["relay", "backoff"],
+      [dropped()[2], "backoff"],
     );
+  });
+
+  it("undoes the drop of a relay that transactions hide, and drops another peer instead", async () => {
+    await fillSlots({ names: ["idle-1", "idle-2", "relay"], transactionsPerSecond: 2.5 });
+    scene.publish();
+    assert.ok((await longestGap(minute)) <= 15);
+    assert.deepEqual(outbound().slice(1), ["relay", "v2"]);
+    await scene.clock.advance(10 * minute);
+    assert.deepEqual([dropped().slice(0, 2), dropped().length], [["relay", "v2"], 3]);
     assert.equal(scene.log.about("core.drop.undone").length, 1);
     assert.deepEqual(
       scene.events.map(({ reason }) => reason),

@@ -101,14 +101,14 @@ describe("an agent whose Core remembers validators beside its outside quorum", (
   });
 
   for (const address of [publicAddress, privateAddress])
-    it(`dials the outside peer at ${address} again within a tick of its restart`, async () => {
+    it(`dials the outside peer at ${address} again within a ledger of its restart`, async () => {
       const top = besideNeighbors({ neighbors: 30, address });
       startWithNeighbors(2);
       scene.network.connect(scene.core, address);
       await scene.run().clock.advance(5 * minute);
       for (let restarts = 0; restarts < 8; restarts += 1) {
         top.start();
-        await scene.clock.advance(3_000);
+        await scene.clock.advance(6_000);
         assert.ok(has("top"));
         await scene.clock.advance(2 * minute);
       }

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import * as fc from "fast-check";
-import { StartingValidators, type PodStart } from "./StartingValidators.ts";
+import { StartingValidators, type PodStart } from "../../../testkit/programs/StartingValidators.ts";
 
 /** Milliseconds from the last start of a Core until all are in one component that closes ledgers. */
 const bound = 15_000;

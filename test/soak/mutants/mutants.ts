@@ -314,9 +314,21 @@ export const mutants: readonly Mutant[] = [
   {
     name: "the agent's dials leave Core no room",
     seed: 6,
-    file: "agent/apply/slots/leaveRoom.ts",
+    file: "agent/apply/slots/applyBudget.ts",
     find: 'if (need === "listed") return',
     replace: "if (need.length > 0) return",
+  },
+  {
+    name: "an absent member counts as an outside quorum",
+    file: "agent/apply/identify/quorumNeed.ts",
+    find: "seemsAllListed || isSatisfied(",
+    replace: "seemsAllListed || !hasUnlisted && isSatisfied(",
+  },
+  {
+    name: "the budget may split the members of a quorum set",
+    file: "agent/apply/slots/applyBudget.ts",
+    find: "spareSlots > 0 ? essential.filter(isMissing) : []",
+    replace: "[]",
   },
   {
     name: "the limit of three is unknown",
@@ -326,10 +338,10 @@ export const mutants: readonly Mutant[] = [
     replace: "const uncalledLimit = 8;",
   },
   {
-    name: "no slot is ever given back",
+    name: "no slot is ever yielded",
     seed: 252,
-    file: "agent/apply/slots/giveBack.ts",
-    find: "isAllowed && hasTries ? pickYield(blamed, input) : undefined",
+    file: "agent/apply/slots/decideYield.ts",
+    find: "isAllowed && hasTries ? pickYield(yieldable, essential, input) : undefined",
     replace: "undefined",
   },
   {
@@ -342,22 +354,22 @@ export const mutants: readonly Mutant[] = [
   {
     name: "outside peers are dialed while Core has its quorum",
     file: "agent/apply/slots/helpSearch.ts",
-    find: " && hasHadItsChance(input) && surelyLacksQuorum(input);",
+    find: " && isCutOff(input);",
     replace: ";",
   },
   {
-    name: "a slot is given back while ledgers close",
+    name: "a slot is yielded while ledgers close",
     seed: 12,
-    file: "agent/apply/slots/giveBack.ts",
-    find: "if (!surelyLacksQuorum(input)) return {",
-    replace: "if (now < 0) return {",
+    file: "agent/apply/slots/decideYield.ts",
+    find: "!isDue || ",
+    replace: "",
   },
   {
-    name: "the peer that gives most is dropped",
+    name: "the busiest peer is dropped",
     seed: 159,
     file: "agent/apply/slots/decideDrop.ts",
-    find: "spares.toSorted(leastGivingFirst(contributions, input.isOutOfSync));",
-    replace: "unprotected.toSorted(leastGivingFirst(contributions, input.isOutOfSync)).toReversed();",
+    find: "unprotected.toSorted(quietestFirst(input));",
+    replace: "unprotected.toSorted(quietestFirst(input)).toReversed();",
   },
   {
     name: "a dropped peer is not offered again",

@@ -69,9 +69,15 @@ export class DropRules {
     return this.#attempts.get(agent)?.some(({ wanted }) => origins.isForeign(core, wanted)) === true;
   }
 
-  /** True if the agent has made room that did not help, and so may be backing off. */
-  triedInVain(agent: SimulatedAgent): boolean {
-    return this.#attempts.get(agent)?.some(({ helped }) => !helped) === true;
+  /** True if what came of its drops entitles the agent to back off: two did not help, or one for this validator. */
+  mayBackOff(agent: SimulatedAgent, core: CoreModel, validator: CoreModel): boolean {
+    const attempts = this.#attempts.get(agent)?.filter(({ startedOn }) => startedOn === core.startedOn) ?? [];
+    const inVain = attempts.filter(({ helped }) => !helped);
+    const failures = inVain.length + this.#droppedPeerRules.returned(agent, core).length;
+    return (
+      Math.min(attempts.length, failures) >= mostInVain ||
+      inVain.some(({ wanted }) => wanted.key === validator.key)
+    );
   }
 
   /** Called when `/droppeer` ends a connection. */
@@ -100,7 +106,7 @@ export class DropRules {
       if (objection !== undefined) violated(objection);
       this.#droppedPeerRules.dropped(agent, pod, connection, drop.kept);
     } else if (objection !== undefined && !this.#droppedPeerRules.mayUndo(agent, other)) {
-      const untimely = this.#roomRules.objectionToGivingBack(agent, pod);
+      const untimely = this.#roomRules.objectionToYield(agent, pod);
       if (untimely !== undefined) violated(`${objection}, ${untimely}`);
     }
   }

@@ -19,6 +19,8 @@ interface DroppedPeer {
   readonly run: CoreModel["tracking"];
   /** Core was closing ledgers. */
   readonly wasClosing: boolean;
+  /** Core heard its quorum only through it. */
+  readonly wasPath: boolean;
   /** How often the agent has dialed it since. */
   dials: number;
   /** Core has taken it back into full slots, so it prefers it. */
@@ -47,20 +49,26 @@ export class DroppedPeerRules {
     connection: FakeConnection,
     kept: readonly FakeConnection[],
   ): void {
-    const { cluster, rules, time } = this.#world;
+    const { cluster, peering, rules, time } = this.#world;
     const { core } = pod;
     const what = `${agent.process.name} drops ${connection.other.key}`;
     const earlier = this.#of(agent, core);
     if (earlier.some((each) => each.isPreferred && each.connection.other === connection.other))
       rules.violated(`${what} again, although Core has shown that it prefers it`);
-    if (agent.heardAtLastDrop && agent.look?.isClosing === true && !cluster.network.hearsQuorum(core))
-      rules.violated(`${what}, through which Core hears its quorum`);
+    const wasPath =
+      agent.heardAtLastDrop && agent.look?.isClosing === true && !cluster.network.hearsQuorum(core);
+    // Transactions hide which peer brings the votes, until a drop has shown it.
+    const isHidden =
+      peering.outside?.hasTransactions === true &&
+      !earlier.some((each) => each.wasPath && each.dials > 1 && each.connection.other === connection.other);
+    if (wasPath && !isHidden) rules.violated(`${what}, through which Core hears its quorum`);
     const drop: DroppedPeer = {
       at: time.monotonic(),
       connection,
       bystanders: outboundOf(kept),
       run: core.tracking,
       wasClosing: agent.look?.isClosing === true,
+      wasPath,
       dials: 0,
       isPreferred: false,
       hasReturned: false,
@@ -101,16 +109,11 @@ export class DroppedPeerRules {
         agent.look?.connections.some(({ other }) => other === drop.connection.other) === true;
   }
 
-  /** True if a recent drop has done harm that the validator's slot can mend: ledgers stopped, or Core evicted another peer. */
+  /** True if ledgers have stopped after a recent drop that gave the validator its slot. */
   mayUndo(agent: SimulatedAgent, validator: CoreModel): boolean {
-    const { look } = agent;
-    const isGone = ({ other }: FakeConnection): boolean =>
-      !look?.connections.some((each) => each.other === other);
-    return this.#recent(agent).some(
-      ({ bystanders, connection }) =>
-        !bystanders.some(({ other }) => other === validator) &&
-        (look?.isClosing === false || (!isGone(connection) && bystanders.some(isGone))),
-    );
+    const isForIt = ({ bystanders }: DroppedPeer): boolean =>
+      !bystanders.some(({ other }) => other === validator);
+    return agent.look?.isClosing === false && this.#recent(agent).some(isForIt);
   }
 
   /** The dropped peers that were soon back. Their agent can't tell that from a preference, even if a slot was free. */
@@ -142,7 +145,7 @@ export class DroppedPeerRules {
       this.#world.rules.violated(`${agent.process.name} has dropped ${connection.other.key}, and ${what}`);
     if (dials === 0 && !drop.hasReturned) violated("has not offered it to Core again");
     const isStalled = wasClosing && (core.database.closedAt ?? 0) <= drop.at && core.state === "Synced!";
-    const isUndone = agent.status().apply.undoneDrop !== undefined || isConnected(core, connection.other);
+    const isUndone = dials > 1 || isConnected(core, connection.other);
     if (isStalled && !isUndone) violated("has not undone that, although no ledger has closed since");
   }
 }

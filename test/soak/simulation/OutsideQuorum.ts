@@ -34,6 +34,8 @@ export class OutsideQuorum {
   readonly path: CoreModel;
   /** The agents of Cores with fewer than eight slots have a MAX_DIALED_PEERS to match. */
   readonly tellsSlots: boolean;
+  /** The idle watchers bring transactions, and so more messages than the path. */
+  readonly hasTransactions: boolean;
   readonly #options: OutsideQuorumOptions;
   readonly #cores: CoreModel[] = [];
   readonly #validator: CoreModel;
@@ -50,8 +52,10 @@ export class OutsideQuorum {
     this.#validator = this.#start(outsideName, outsideName);
     const isTight = random.chance(hasTightSlots);
     this.path = isTight || random.chance(0.3) ? this.#start("relay", outsideName) : this.#validator;
+    this.hasTransactions = random.chance(0.4);
+    const rate = this.hasTransactions ? 2.5 : 0;
     const idleCount = isTight ? 2 : random.pick([0, 1, 2, 2]);
-    const idle = ["idle-1", "idle-2"].slice(0, idleCount).map((name) => this.#start(name, "absent"));
+    const idle = ["idle-1", "idle-2"].slice(0, idleCount).map((name) => this.#start(name, "absent", rate));
     const known = [...idle, this.path];
     this.#configuration = {
       knownPeers: known.map(({ address }) => address),
@@ -109,7 +113,7 @@ export class OutsideQuorum {
     if (this.path !== this.#validator) this.#options.network.connectBoth(this.path, this.#validator.address);
   }
 
-  #start(name: string, trusted: string): CoreModel {
+  #start(name: string, trusted: string, transactionsPerSecond = 0): CoreModel {
     const { clock, network, random } = this.#options;
     const range = random.chance(0.3) ? privateRange : "198.18";
     const core = new CoreModel({
@@ -119,6 +123,7 @@ export class OutsideQuorum {
       address: `${range}.1.${this.#cores.length + 1}:11625`,
       passphrase: usualNetwork.passphrase,
       passive: true,
+      transactionsPerSecond,
       quorumMember: false,
       quorumSet: { threshold: 1, members: [trusted] },
     });

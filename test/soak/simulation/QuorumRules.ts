@@ -8,11 +8,17 @@ import type { RuleContext } from "./RuleContext.ts";
 /** Milliseconds for which a Core may lack the quorum that it would have alone: an agent at rest looks every 30 s. */
 const longestBehind = 45_000;
 
+const mayNotDrop = "all slots are in use, and the agent may not drop";
+
 /** The promise that a validator which reaches its quorum without agents also does with them. */
 export class QuorumRules {
+  /** Milliseconds for which Cores have lacked the quorum that their twins have, by the exemption that applied. */
+  readonly exempted: Record<string, number> = {};
   readonly #world: RuleContext;
-  /** Since when a Core has lacked the quorum that its twin has. */
-  readonly #behindSince = new WeakMap<SimulatedAgent, number>();
+  /** Milliseconds for which a Core has lacked that quorum. An exemption only pauses this clock. */
+  readonly #behindMs = new WeakMap<SimulatedAgent, number>();
+  /** Milliseconds for which an agent that may not drop has not said that Core needs a drop. */
+  readonly #unreportedMs = new WeakMap<SimulatedAgent, number>();
   /** The run of Core in which an agent has seen it connected to the path to its quorum. */
   readonly #sawPath = new WeakMap<SimulatedAgent, CoreModel["tracking"]>();
 
@@ -27,42 +33,50 @@ export class QuorumRules {
       this.#sawPath.set(agent, core.tracking);
   }
 
-  check(agent: SimulatedAgent, pod: ValidatorPod): void {
-    const { cluster, rules, time } = this.#world;
-    if (
-      !this.#isBehind(pod.core) ||
-      !agent.isUndisturbed(1_000) ||
-      isReported(agent, pod) ||
-      isFullUnseen(pod) ||
-      this.#picksByChance(agent, pod.core)
-    ) {
-      this.#behindSince.delete(agent);
+  /** Called every `periodMs`. */
+  check(agent: SimulatedAgent, pod: ValidatorPod, periodMs: number): void {
+    const { cluster, rules } = this.#world;
+    const { network } = cluster;
+    const { core } = pod;
+    if (!core.options.quorumSet) return;
+    if (!network.hearsQuorumAlone(core) || network.hearsQuorum(core)) {
+      this.#behindMs.delete(agent);
+      this.#unreportedMs.delete(agent);
       return;
     }
-    const since = this.#behindSince.get(agent) ?? time.monotonic();
-    this.#behindSince.set(agent, since);
-    if (time.monotonic() - since <= longestBehind) return;
-    this.#behindSince.delete(agent);
-    const peers = cluster.network
-      .connectionsOf(pod.core)
-      .map(({ direction, other }) => `${other.key} ${direction}`);
-    rules.violated(
-      `the Core of ${agent.process.name} lacks the quorum that it has without agents; it has ${peers.join(", ")}`,
-    );
+    const count = (clock: WeakMap<SimulatedAgent, number>, what: string): void => {
+      const ms = (clock.get(agent) ?? 0) + periodMs;
+      clock.set(agent, ms > longestBehind ? 0 : ms);
+      if (ms <= longestBehind) return;
+      const peers = network.connectionsOf(core).map(({ direction, other }) => `${other.key} ${direction}`);
+      rules.violated(`the Core of ${agent.process.name} ${what}; it has ${peers.join(", ")}`);
+    };
+    const exemption = this.#findExemption(agent, pod);
+    if (exemption === undefined) count(this.#behindMs, "lacks the quorum that it has without agents");
+    else this.exempted[exemption] = (this.exempted[exemption] ?? 0) + periodMs;
+    if (exemption === mayNotDrop && agent.status().apply.noRoom === undefined)
+      count(this.#unreportedMs, "has no room, and its agent does not say so");
   }
 
-  #isBehind(core: CoreModel): boolean {
+  #findExemption(agent: SimulatedAgent, pod: ValidatorPod): string | undefined {
+    const { core, dropPeers } = pod;
+    if (!agent.isUndisturbed(1_000)) return "a fault keeps the agent from its Core";
+    if (this.#backsOff(core)) return "Core's own backoff";
+    if (this.#hasOnlyWatchers(core)) return "Core has filled its slots with watchers";
+    if (isFullUnseen(pod)) return "Core has fewer slots than MAX_DIALED_PEERS";
+    if (this.#picksByChance(agent, core)) return "Core has to pick a private address";
+    const isFull = outboundOf(core.options.network.connectionsOf(core)).length >= core.outboundSlots;
+    return isFull && dropPeers !== "auto" ? mayNotDrop : undefined;
+  }
+
+  /** Core's backoff is random, so a twin may be luckier. */
+  #backsOff(core: CoreModel): boolean {
     const { cluster, peering, time } = this.#world;
-    const { network } = cluster;
-    if (!peering.outside || !core.options.quorumSet) return false;
-    if (!network.hearsQuorumAlone(core) || network.hearsQuorum(core)) return false;
-    if (this.#hasOnlyWatchers(core)) return false;
-    // Core's backoff is random, so a twin may be luckier.
-    const nextAttempt = core.database.peers.get(peering.outside.path.address)?.nextAttempt ?? 0;
-    const connections = network.connectionsOf(core);
+    const nextAttempt = core.database.peers.get(peering.outside?.path.address ?? "")?.nextAttempt ?? 0;
+    const connections = cluster.network.connectionsOf(core);
     return (
-      nextAttempt <= time.monotonic() ||
-      outboundOf(connections).length >= effectiveLimit(core.outboundSlots, connections)
+      nextAttempt > time.monotonic() &&
+      outboundOf(connections).length < effectiveLimit(core.outboundSlots, connections)
     );
   }
 
@@ -103,10 +117,4 @@ function isFullUnseen({ core, maxDialedPeers }: ValidatorPod): boolean {
   const connections = core.options.network.connectionsOf(core);
   const outbound = outboundOf(connections).length;
   return outbound >= core.outboundSlots && outbound < effectiveLimit(maxDialedPeers, connections);
-}
-
-/** Only a drop helps a Core that uses all of its slots. An agent that may not drop has to say so. */
-function isReported(agent: SimulatedAgent, { core, dropPeers }: ValidatorPod): boolean {
-  const isFull = outboundOf(core.options.network.connectionsOf(core)).length >= core.outboundSlots;
-  return isFull && dropPeers !== "auto" && agent.status().apply.noRoom !== undefined;
 }

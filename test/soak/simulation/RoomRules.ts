@@ -30,9 +30,14 @@ export class RoomRules {
 
   /**
    * Called before a connect request for a listed peer. If Core needs a validator that is not listed, the connections that
-   * agents asked for stay below its effective limit, and leave it half of its slots.
+   * agents asked for stay below its effective limit, and leave it half of its slots. A member of its quorum set may go
+   * beyond that, and so may any validator while a Core without ledgers shows no set, but never into the last slot.
    */
-  dialing({ look, process }: SimulatedAgent, pod: ValidatorPod, address: string): void {
+  dialing(
+    { look, process, quorumSet }: SimulatedAgent,
+    pod: ValidatorPod,
+    { address, key }: CoreModel,
+  ): void {
     const { core } = pod;
     const asked = this.#asked.get(core) ?? new Map<string, number[]>();
     this.#asked.set(core, asked.set(address, [...(asked.get(address) ?? []), this.#world.time.monotonic()]));
@@ -49,7 +54,9 @@ export class RoomRules {
     const slots = Math.max(core.outboundSlots, pod.maxDialedPeers);
     const most = Math.min(Math.ceil(slots / 2), effectiveLimit(core.outboundSlots, look.connections) - 1);
     const isRefused = outboundOf(look.connections).length >= core.outboundSlots;
-    if (ours > most && !isRefused)
+    const mayBeMember = quorumSet?.startedOn === look.startedOn ? quorumSet.keys.has(key) : !look.isClosing;
+    const isExempt = mayBeMember && outboundOf(look.connections).length + 1 < slots;
+    if (ours > most && !isRefused && !isExempt)
       this.#world.rules.violated(
         `${process.name} asks for outbound connection ${ours}, to ${address}, where ${most} leave Core room`,
       );
@@ -68,8 +75,8 @@ export class RoomRules {
     return lacksPeers && this.#known.get(core)?.has(address) === true;
   }
 
-  /** Why the agent must not give Core a slot back now, if it must not. */
-  objectionToGivingBack(
+  /** Why the agent must not yield a slot now, if it must not. */
+  objectionToYield(
     { look, quorumSet }: SimulatedAgent,
     { core, maxDialedPeers }: ValidatorPod,
   ): string | undefined {

@@ -62,7 +62,9 @@ export class SimulatedAgent {
   readonly identity: string;
   readonly agent: Agent;
   /** The quorum set that the agent first read after this start of Core. A real one does not change until the next. */
-  quorumSet: { readonly keys: ReadonlySet<string>; readonly startedOn: string } | undefined;
+  quorumSet:
+    | { readonly keys: ReadonlySet<string>; readonly threshold: number; readonly startedOn: string }
+    | undefined;
   look: CoreLook | undefined;
   /** Core heard its quorum just before the agent's last drop. */
   heardAtLastDrop = false;
@@ -92,7 +94,8 @@ export class SimulatedAgent {
       onReload: () => onReload(this),
       onQuorumSet: (keys) => {
         const { startedOn } = this.look ?? pod.core;
-        if (this.quorumSet?.startedOn !== startedOn) this.quorumSet = { keys, startedOn };
+        const { threshold } = pod.core.options.network.quorumSetOf(pod.core);
+        if (this.quorumSet?.startedOn !== startedOn) this.quorumSet = { keys, threshold, startedOn };
       },
     });
     this.agent = createAgent({

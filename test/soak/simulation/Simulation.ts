@@ -342,7 +342,7 @@ export class Simulation {
     const other = this.#cores.get(address);
     const isListed = other !== undefined && (this.origins.isValidator(other) || this.peering.isStatic(other));
     const isSearch = this.roomRules.isSearch(agent, pod, address);
-    if (isListed) this.roomRules.dialing(agent, pod, address);
+    if (isListed) this.roomRules.dialing(agent, pod, other);
     else if (this.droppedPeerRules.dialing(agent, pod, address, isSearch) || isSearch) return;
     this.#coreRules.connecting(agent.process.name, pod.core, own, address, fresh);
     this.sourceRules.dialing(agent, pod, address, this.#cores.has(address));

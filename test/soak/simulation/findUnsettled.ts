@@ -159,6 +159,14 @@ export function openPeers(
   });
 }
 
+/** True if Core lacks its quorum, and a connection with a running member of its quorum set. */
+function lacksMembers({ cluster }: Simulation, { agent, core }: ValidatorPod): boolean {
+  const others = cluster.running().flatMap(({ pod }) => (pod.core === core ? [] : pod.core));
+  const isLacking = (other: CoreModel): boolean =>
+    (agent?.quorumSet?.keys.has(other.key) ?? true) && !neighbours(core).includes(other);
+  return !cluster.network.hearsQuorum(core) && others.some(isLacking);
+}
+
 function unsettledAgent(world: Simulation, pod: ValidatorPod, status: AgentStatus): readonly string[] {
   const { apply, discovery, file, peers, publish } = status;
   const verdict = canBeHealthy(world, pod.core) ? "healthy" : "able";
@@ -182,7 +190,10 @@ function unsettledAgent(world: Simulation, pod: ValidatorPod, status: AgentStatu
     [apply.unidentified?.length === 0, `unidentified: ${apply.unidentified?.join()}`],
     [apply.sharedNodeIds?.length === 0, `shared node ids: ${JSON.stringify(apply.sharedNodeIds)}`],
     [apply.applied === hash, `applied ${apply.applied}, not ${hash}`],
-    [apply.confirmed === hash || isRefused, `confirmed ${apply.confirmed}, not ${hash}`],
+    [
+      apply.confirmed === hash || isRefused || lacksMembers(world, pod),
+      `confirmed ${apply.confirmed}, not ${hash}`,
+    ],
   ];
   return facts.filter(([well]) => !well).map(([, what]) => what);
 }
@@ -207,7 +218,9 @@ export function missingConnections(world: Simulation): readonly MissingConnectio
     const isMissing = ({ pod: { core } }: Running): boolean => {
       if (direct.includes(core)) return false;
       const able = ableToDial(world, pod, core);
-      const isPlanned = able.some((each) => planned <= each.maxDialedPeers && !leavesRoom(world, each));
+      const isPlanned = able.some(
+        (each) => planned <= each.maxDialedPeers && !leavesRoom(world, each, each === pod ? core : pod.core),
+      );
       return isPlanned || (able.length > 0 && !reachedFrom(pod.core).has(core));
     };
     return others.filter(isMissing).map((to) => ({ from, to }));

@@ -35,6 +35,7 @@ function printFailure({ seed, violations, shortened }: Failure): void {
 class Total {
   readonly #started = performance.now();
   readonly #options: Options;
+  readonly #exempted = new Map<string, number>();
   #seeds = 0;
   #faults = 0;
   #publications = 0;
@@ -45,15 +46,22 @@ class Total {
     this.#options = options;
   }
 
-  add({ failures, faults, publications, simulated }: Progress): void {
+  add({ exempted, failures, faults, publications, simulated }: Progress): void {
     this.#seeds += 1;
     this.#faults += faults;
     this.#publications += publications;
     this.#simulated += simulated;
+    for (const [why, ms] of Object.entries(exempted))
+      this.#exempted.set(why, (this.#exempted.get(why) ?? 0) + ms);
     for (const failure of failures) {
       this.failures += 1;
       if (this.failures <= this.#options.failures) printFailure(failure);
     }
+  }
+
+  /** How long Cores lacked the quorum that they have alone, without that counting against their agents. */
+  exemptions(): readonly string[] {
+    return [...this.#exempted].map(([why, ms]) => `exempted for ${ms / 1_000} s without a quorum: ${why}`);
   }
 
   line(): string {
@@ -76,7 +84,7 @@ async function runAll(options: Options): Promise<number> {
     });
   } finally {
     clearInterval(timer);
-    console.log(total.line());
+    console.log([...total.exemptions(), total.line()].join("\n"));
   }
   return total.failures > 0 ? 1 : 0;
 }

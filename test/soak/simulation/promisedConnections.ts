@@ -48,12 +48,6 @@ function mustWait(
   );
 }
 
-/** True if Core may depend on the peer, or prefers it. */
-function mayBeSpared(core: CoreModel, { other }: FakeConnection): boolean {
-  const { network } = core.options;
-  return core.prefers(other) || (network.floodOf(core).get(other)?.unique ?? 0) > 0;
-}
-
 /** True if the pod's agent may drop a public peer for `other`, and that would help. */
 function mayMakeRoom(world: Simulation, pod: ValidatorPod, other: CoreModel): boolean {
   const { dropRules, origins, peering } = world;
@@ -72,35 +66,37 @@ function mayMakeRoom(world: Simulation, pod: ValidatorPod, other: CoreModel): bo
   );
   const returned = agent ? world.droppedPeerRules.returned(agent, core) : [];
   const droppable = others.filter(
-    (each) => !isInQuorumSet(core, each.other) && !mayBeSpared(core, each) && !returned.includes(each.other),
+    (each) => !isInQuorumSet(core, each.other) && !core.prefers(each.other) && !returned.includes(each.other),
   );
   // A preferred public peer comes back and evicts the validator.
   const prefersPublic = peering.publicPeers.cores.some((each) => core.prefers(each));
-  const backsOff =
-    agent !== undefined &&
-    (dropRules.triedInVain(agent) || returned.length > 0 || agent.status().apply.undoneDrop !== undefined) &&
-    agent.status().apply.peers.some(({ refusal }) => refusal?.noDrop === "backoff");
+  const backsOff = agent !== undefined && dropRules.mayBackOff(agent, core, other);
   return others.length > reservedSlots(core) && droppable.length > 0 && !prefersPublic && !backsOff;
 }
 
 /**
- * True if the pod's agent may have to leave its other slots to Core: it has two outbound validators, and the quorum set
- * that it read has a member that the list does not show, or too few members for its threshold.
+ * True if the pod's agent may have to leave its other slots to Core instead of dialing `target`. It has two outbound
+ * validators, and the listed members don't satisfy Core's quorum set. For a stranger or the last slot, one unlisted
+ * member is enough.
  */
 export function leavesRoom(
   { cluster, origins, peering }: Simulation,
-  { agent, core }: ValidatorPod,
+  { agent, core, maxDialedPeers }: ValidatorPod,
+  target: CoreModel,
 ): boolean {
   const isListed = (each: CoreModel): boolean => origins.isValidator(each) || peering.isStatic(each);
   const running = [...cluster.running().map(({ pod }) => pod.core), ...peering.publicPeers.cores];
   const listed = new Set(
     running.filter((each) => isListed(each) && each.passphrase === core.passphrase).map(({ key }) => key),
   );
-  const members = [...(agent?.quorumSet?.keys ?? [])];
-  const isAllListed =
-    members.length >= Math.max(1, cluster.network.quorumSetOf(core).threshold) &&
-    members.every((key) => listed.has(key));
-  return !isAllListed && taken(core, "outbound").filter(({ other }) => isListed(other)).length >= 2;
+  const { keys = new Set<string>(), threshold = 1 } = agent?.quorumSet ?? {};
+  const isStranger = origins.isForeign(core, target) && !keys.has(target.key);
+  const validators = taken(core, "outbound").filter(({ other }) => isListed(other)).length;
+  const needsAll = isStranger || validators >= Math.min(core.outboundSlots, maxDialedPeers) - 1;
+  return (
+    validators >= 2 &&
+    [...keys].filter((key) => listed.has(key)).length < Math.max(1, threshold, needsAll ? keys.size : 0)
+  );
 }
 
 function mayDial(world: Simulation, pod: ValidatorPod, other: CoreModel): boolean {
@@ -128,5 +124,5 @@ export function ableToDial(world: Simulation, pod: ValidatorPod, other: CoreMode
  */
 export function isPromised(world: Simulation, pod: ValidatorPod, other: CoreModel): boolean {
   // The other side may have used up its budget, and then plans no connection with this one.
-  return ableToDial(world, pod, other).some((each) => each === pod || !leavesRoom(world, each));
+  return ableToDial(world, pod, other).some((each) => each === pod || !leavesRoom(world, each, pod.core));
 }

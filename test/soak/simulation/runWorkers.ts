@@ -7,6 +7,8 @@ export interface Progress {
   readonly publications: number;
   /** Milliseconds of simulated time. */
   readonly simulated: number;
+  /** Milliseconds, by exemption; see QuorumRules. */
+  readonly exempted: Readonly<Record<string, number>>;
   readonly failures: readonly Failure[];
 }
 

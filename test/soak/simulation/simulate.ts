@@ -1,4 +1,5 @@
 import { coreFaults } from "./coreFaults.ts";
+import { playDegradedStart } from "./degradedStart.ts";
 import { describeCores } from "./describeCores.ts";
 import { drawFault } from "./drawFault.ts";
 import { promptCore } from "./FaultyCore.ts";
@@ -33,7 +34,7 @@ class Watcher {
         this.#check(agent);
         this.#world.sourceRules.check(agent, pod);
         this.#world.dropRules.check(agent, pod);
-        this.#world.quorumRules.check(agent, pod);
+        this.#world.quorumRules.check(agent, pod, period);
       }
       if (this.#world.time.monotonic() % callPeriod === 0) this.#world.peering.callIn();
       this.start();
@@ -60,6 +61,8 @@ interface Outcome {
   readonly publications: number;
   /** Milliseconds of simulated time. */
   readonly duration: number;
+  /** Milliseconds for which Cores lacked the quorum that they have alone, by the exemption that applied. */
+  readonly exempted: Readonly<Record<string, number>>;
 }
 
 /** Milliseconds of the initial period without faults. */
@@ -70,6 +73,9 @@ const forgetting = 0.3;
 
 /** Milliseconds between two faults. */
 const pauses = [200, 8_000] as const;
+
+/** One seed in so many also plays a degraded start. */
+const degradedEvery = 4;
 
 /** Simulates one fleet: a calm period, then faults, then recovery. The seed determines everything. */
 export async function simulate(seed: number): Promise<Outcome> {
@@ -86,10 +92,22 @@ export async function simulate(seed: number): Promise<Outcome> {
   if (world.peering.outside && rules.violations.length === 0) await tryRestarts(world, world.peering.outside);
   if (rules.violations.length > 0) describeCores(world);
   for (const process of world.processes()) process.kill();
+  const degraded = seed % degradedEvery === 0 ? await playDegradedStart(seed) : undefined;
+  if (degraded !== undefined) rules.violated(degraded);
+  const { exempted } = world.quorumRules;
   const { violations, publications } = rules;
   const digest = trace.digest();
   const reported = { trace: trace.lines, shortened: violations.length > 0 ? trace.shortened() : [] };
-  return { seed, violations, ...reported, digest, faults, publications, duration: time.monotonic() };
+  return {
+    seed,
+    violations,
+    ...reported,
+    digest,
+    faults,
+    publications,
+    exempted,
+    duration: time.monotonic(),
+  };
 }
 
 async function befall(world: Simulation, atLeastUntil: number): Promise<number> {

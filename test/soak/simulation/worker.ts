@@ -2,9 +2,9 @@ import type { Progress } from "./runWorkers.ts";
 import { simulate } from "./simulate.ts";
 
 async function live(seed: number): Promise<Progress> {
-  const { duration, faults, publications, shortened, violations } = await simulate(seed);
+  const { duration, exempted, faults, publications, shortened, violations } = await simulate(seed);
   const failures = violations.length > 0 ? [{ seed, violations, shortened }] : [];
-  return { faults, publications, simulated: duration, failures };
+  return { faults, publications, simulated: duration, exempted, failures };
 }
 
 /**

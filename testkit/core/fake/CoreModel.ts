@@ -102,6 +102,8 @@ export interface CoreModelOptions {
   readonly quorumMember?: boolean;
   /** Its own set, instead of the common one. Members are names of Cores, which need not exist. It may name itself. */
   readonly quorumSet?: { readonly threshold: number; readonly members: readonly string[] };
+  /** The transactions that clients submit to it. */
+  readonly transactionsPerSecond?: number;
   /** --wait-for-consensus: it is not `Synced!` before it hears the network. */
   readonly waitsForConsensus?: boolean;
   /** The database of an earlier pod; by default a new one. */

@@ -43,6 +43,7 @@ export class FakeNetwork implements CoreNetwork {
   readonly #timeline = new Timeline(() => this.#consensus.settle());
   readonly #overlay: Overlay;
   readonly #consensus: Consensus;
+  #sides: readonly (readonly CoreModel[])[] = [];
   #clock: Clock | undefined;
 
   constructor({
@@ -161,6 +162,17 @@ export class FakeNetwork implements CoreNetwork {
     this.#cut.delete(core);
   }
 
+  /** Prevents new connections between the sides, until the returned function is called. */
+  partition(...sides: readonly (readonly CoreModel[])[]): () => void {
+    this.settle();
+    this.#sides = sides;
+    return () => void this.partition();
+  }
+
+  areSeparated(one: CoreModel, other: CoreModel): boolean {
+    return this.#sides.filter((side) => side.includes(one) || side.includes(other)).length > 1;
+  }
+
   /** Ends the connection. Core's tick dials again, unless one side has banned the other. */
   disconnect(core: CoreModel, other: CoreModel): void {
     this.settle();
@@ -175,7 +187,7 @@ export class FakeNetwork implements CoreNetwork {
 
   floodOf(core: CoreModel): ReadonlyMap<CoreModel, FloodCounts> {
     this.settle();
-    return this.#flood.receivedBy(core);
+    return this.#flood.receivedBy(core, this.#timeline.now);
   }
 
   quorumSetOf(core: CoreModel): QuorumSet {
@@ -191,7 +203,9 @@ export class FakeNetwork implements CoreNetwork {
   #at(caller: CoreModel, address: string): CoreModel | "silent" | undefined {
     if (this.#silent.has(address)) return "silent";
     const core = this.coreAt(address);
-    return core?.running === true && !this.#cut.has(caller) ? core : undefined;
+    return core?.running === true && !this.#cut.has(caller) && !this.areSeparated(caller, core)
+      ? core
+      : undefined;
   }
 
   #drop(core: CoreModel): void {

@@ -56,15 +56,30 @@ function count(core: CoreModel, period: Period, tally: Tally): void {
   }
 }
 
+/**
+ * The messages that a connection has brought for the transactions of the Core's present peers. Their source sends an
+ * advert and the transaction, and each other peer a demand. On 27.1.0, two sources brought about 210 each while a third
+ * peer brought 138.
+ */
+function countTransactions(core: CoreModel, link: Link, all: Iterable<Link>, now: number): number {
+  let messages = 0;
+  for (const source of all) {
+    const seconds = (now - Math.max(link.authenticatedAt ?? now, source.authenticatedAt ?? now)) / 1_000;
+    messages +=
+      seconds * (otherSide(core, source).options.transactionsPerSecond ?? 0) * (source === link ? 2 : 1);
+  }
+  return Math.floor(messages);
+}
+
 function lastVoters({ tracking }: CoreModel): readonly string[] {
   return tracking?.votes[0]?.voters ?? [];
 }
 
 /**
- * Counts the SCP messages that each connection brings, as `/peers?compact=false` shows them. Core counts a message
+ * Counts the messages that each connection brings, as `/peers?compact=false` shows them. Core counts a message
  * before it looks at its sender, so a validator of another quorum brings unique messages too, although Core discards
- * them (Peer.cpp:1244, OverlayManagerImpl::recordMessageMetric; seen on 27.1.0). There are no transactions. The work is done
- * when a Core is asked.
+ * them (Peer.cpp:1244, OverlayManagerImpl::recordMessageMetric; seen on 27.1.0). The work is done when
+ * a Core is asked.
  */
 export class Flood {
   readonly #links: Links;
@@ -97,7 +112,7 @@ export class Flood {
   }
 
   /** What each of the Core's peers has brought since it connected. */
-  receivedBy(core: CoreModel): ReadonlyMap<CoreModel, FloodCounts> {
+  receivedBy(core: CoreModel, now: number): ReadonlyMap<CoreModel, FloodCounts> {
     const { periods, tally: past } = this.#counted.get(core) ?? { periods: 0, tally: new Map() as Tally };
     for (const period of this.#periods.slice(periods)) count(core, period, past);
     this.#counted.set(core, { periods: this.#periods.length, tally: past });
@@ -107,7 +122,12 @@ export class Flood {
     for (const link of this.#links.of(core)) {
       const greeting = this.#greetings.get(link)?.get(core)?.();
       if (!greeting) continue;
-      add(tally, link, greeting.unique, greeting.duplicate);
+      add(
+        tally,
+        link,
+        greeting.unique + countTransactions(core, link, this.#links.of(core), now),
+        greeting.duplicate,
+      );
       found.set(otherSide(core, link), tally.get(link) ?? greeting);
     }
     return found;

@@ -32,7 +32,8 @@ export class ModelProbe implements PeerProbe {
   async identify(address: string, passphrase: string, signal: AbortSignal): Promise<string> {
     this.asked.push(address);
     const core = address.startsWith("127.") ? this.#own : this.#network.coreAt(address);
-    if (core?.running !== true) throw new Error(`connect ECONNREFUSED ${address}`);
+    if (core?.running !== true || this.#network.areSeparated(this.#own, core))
+      throw new Error(`connect ECONNREFUSED ${address}`);
     if (core.passphrase === passphrase) return core.key;
     await this.#own.options.clock.sleep(refusal, signal);
     throw new OtherNetworkError();

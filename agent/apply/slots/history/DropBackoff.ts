@@ -1,5 +1,5 @@
 import type { RefusalReason } from "../../../../lib/contract/status/statusCodes.ts";
-import { judgeTrial, type Trial, type TrialEvidence, type TrialVerdict } from "./judgeTrial.ts";
+import { judgeDrop, type PendingDrop, type DropEvidence, type DropVerdict } from "./judgeDrop.ts";
 
 export interface Backoff {
   /** In monotonic milliseconds. */
@@ -30,8 +30,8 @@ export class DropBackoff {
   readonly #byValidator = new Map<string, Backoff>();
   #forAll: Backoff = { until: -Infinity };
   #foreignUntil = -Infinity;
-  #trials: readonly Trial[] = [];
-  #drops: readonly Trial[] = [];
+  #pending: readonly PendingDrop[] = [];
+  #drops: readonly PendingDrop[] = [];
   #failedAt: readonly number[] = [];
   #backoffs = 0;
 
@@ -42,17 +42,17 @@ export class DropBackoff {
   /** True while a drop has no result yet. After a failure, only a connection that lasts is a result. */
   get isWaiting(): boolean {
     const lastFailure = this.#failedAt.at(-1) ?? -Infinity;
-    return this.#trials.some(({ at, isConnected }) => !isConnected || at - lastFailure < pauseMs.initial);
+    return this.#pending.some(({ at, isConnected }) => !isConnected || at - lastFailure < pauseMs.initial);
   }
 
   /** True while a dropped peer may still return and displace the validator. */
   get isFollowing(): boolean {
-    return this.#trials.length > 0;
+    return this.#pending.length > 0;
   }
 
   /** True from a drop until its validator has the slot, or has failed to get it. */
   isUndecided(validator: string): boolean {
-    return this.#trials.some((trial) => trial.validator === validator && !trial.isConnected);
+    return this.#pending.some((drop) => drop.validator === validator && !drop.isConnected);
   }
 
   /** True within half an hour of a drop for a validator of another namespace, whatever came of it. */
@@ -66,10 +66,10 @@ export class DropBackoff {
     return until > now ? { until, cause: own?.cause ?? all.cause } : undefined;
   }
 
-  dropped(drop: Omit<Trial, "isConnected">, isForeign: boolean): void {
+  dropped(drop: Omit<PendingDrop, "isConnected">, isForeign: boolean): void {
     if (isForeign) this.#foreignUntil = drop.at + pauseMs.initial;
     const started = { ...drop, isConnected: false };
-    this.#trials = [...this.#trials, started];
+    this.#pending = [...this.#pending, started];
     this.#drops = [...this.#drops.filter(({ at }) => drop.at - at < pauseMs.initial), started];
     if (this.#drops.filter(({ validator }) => validator === drop.validator).length >= most.drops)
       this.#backOff(drop.validator, "one", `it needed ${most.drops} drops in a short time`, drop.at);
@@ -80,32 +80,32 @@ export class DropBackoff {
     this.#fail(validator, "Core does not drop peers", now);
   }
 
-  /** Records that ledgers stopped after a drop. */
+  /** Records that ledgers stopped after a drop. Another peer may do, so one such drop starts no backoff. */
   undone(validator: string, now: number): Backoff {
-    this.#trials = this.#trials.filter((trial) => trial.validator !== validator);
+    this.#pending = this.#pending.filter((drop) => drop.validator !== validator);
     // Several drops may be undone for one stop.
-    if (now < this.#forAll.until) return this.#forAll;
-    return this.#backOff(validator, "all", "ledgers stopped without the dropped peer", now);
+    if (now >= this.#forAll.until) this.#fail(validator, "ledgers stopped without the dropped peer", now);
+    return this.#forAll;
   }
 
-  /** Updates the trials. Returns the node ids of the dropped peers that Core turned out to prefer. */
-  observe(evidenceOf: (trial: Trial) => TrialEvidence, now: number): readonly string[] {
+  /** Updates the pending drops. Returns the node ids of the dropped peers that Core turned out to prefer. */
+  observe(evidenceOf: (drop: PendingDrop) => DropEvidence, now: number): readonly string[] {
     for (const [validator, { until }] of this.#byValidator)
       if (until <= now) this.#byValidator.delete(validator);
-    const judged = this.#trials.map((trial) => ({
-      trial,
-      verdict: judgeTrial(trial, evidenceOf(trial), now),
+    const judged = this.#pending.map((drop) => ({
+      drop,
+      verdict: judgeDrop(drop, evidenceOf(drop), now),
     }));
-    this.#trials = judged.flatMap(({ trial, verdict }) =>
-      verdict.is === "open" ? { ...trial, isConnected: verdict.isConnected } : [],
+    this.#pending = judged.flatMap(({ drop, verdict }) =>
+      verdict.is === "open" ? { ...drop, isConnected: verdict.isConnected } : [],
     );
-    for (const { trial, verdict } of judged) this.#record(trial.validator, verdict, now);
-    return judged.flatMap(({ trial, verdict }) =>
-      verdict.is === "failed" && verdict.isPreferred ? trial.droppedId : [],
+    for (const { drop, verdict } of judged) this.#record(drop.validator, verdict, now);
+    return judged.flatMap(({ drop, verdict }) =>
+      verdict.is === "failed" && verdict.isPreferred ? drop.droppedId : [],
     );
   }
 
-  #record(validator: string, verdict: TrialVerdict, now: number): void {
+  #record(validator: string, verdict: DropVerdict, now: number): void {
     if (verdict.is === "futile") this.#backOff(validator, "all", verdict.why, now, verdict.cause);
     else if (verdict.is === "refused-remotely") this.#refusedRemotely(validator, now);
     else if (verdict.is === "failed") this.#fail(validator, verdict.why, now);

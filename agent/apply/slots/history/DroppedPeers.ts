@@ -1,5 +1,5 @@
 import { type CorePeer, isOutbound } from "../../../core/CoreApi.ts";
-import type { Bystander, Connection } from "../Connection.ts";
+import type { Connection } from "../Connection.ts";
 
 /** An outside peer that lost its slot to a validator. */
 export interface DroppedPeer {
@@ -9,7 +9,7 @@ export interface DroppedPeer {
   readonly validatorId: string;
   /** Core's outbound slots, all of which were in use. */
   readonly slots: number;
-  readonly bystanders: readonly Bystander[];
+  readonly bystanders: readonly Connection[];
   /** Core was closing ledgers. */
   readonly hadQuorum: boolean;
   /** In monotonic milliseconds. */

@@ -28,15 +28,10 @@ export class Search {
   /** The addresses of the outbound connections that are or were with validators. */
   #validators: ReadonlySet<string> = new Set();
   readonly #tries = new Map<string, Tries>();
-  #lastDialAtMs = -Infinity;
 
   /** Those that Core was last connected to come first. */
   get addresses(): readonly string[] {
     return this.#addresses;
-  }
-
-  get lastDialAtMs(): number {
-    return this.#lastDialAtMs;
   }
 
   /** When the step may be tried again; Infinity once the agent has given up on it. */
@@ -64,7 +59,6 @@ export class Search {
   tried(step: SearchStep, nowMs: number): void {
     const { count = 0 } = this.#tries.get(keyOf(step)) ?? {};
     this.#tries.set(keyOf(step), { count: count + 1, lastAtMs: nowMs });
-    if (step.do === "search") this.#lastDialAtMs = nowMs;
   }
 
   #keep(addresses: readonly string[]): void {

@@ -1,4 +1,4 @@
-import type { MessageSample } from "../messageRates.ts";
+import type { MessageCounts } from "../../../core/CoreApi.ts";
 import type { Connection } from "../Connection.ts";
 import { type BackoffNotice, DropBackoff } from "./DropBackoff.ts";
 import { DroppedPeers } from "./DroppedPeers.ts";
@@ -22,13 +22,13 @@ export class SlotHistory {
   ledger: { readonly number: number; readonly seenAt: number } | undefined;
   /** When the agent may ask for Core's count of refusals again after a failure. */
   nextSampleAt = -Infinity;
-  /** The samples that show what each peer gives. The agent takes them only while it may have to make room. */
-  messages: { readonly first: MessageSample; readonly last: MessageSample } | "unreadable" | undefined;
-  /** When the agent gave Core a slot back, the last few times. */
+  /** What each peer has brought, by node id; undefined if Core did not say. The agent asks only before it makes room. */
+  messages: ReadonlyMap<string, MessageCounts> | undefined;
+  /** When the agent yielded a slot, the last few times. */
   yieldedAt: readonly number[] = [];
-  /** Until then, no dial may take the slot that the agent has given back. */
+  /** Until then, no dial may race the handshake of a restored peer. */
   nextDialAt = -Infinity;
-  /** The last dropped peer without which ledgers stopped, and the end of the backoff that followed. */
+  /** The last dropped peer without which ledgers stopped, and the end of the backoff if one followed. */
   undone: (Connection & { readonly until: number }) | undefined;
 
   constructor(onBackoff: (notice: BackoffNotice) => void) {
@@ -45,7 +45,7 @@ export interface ReadonlySlotHistory extends Readonly<
   Omit<SlotHistory, "dropBackoff" | "droppedPeers" | "refusals" | "search">
 > {
   readonly refusals: Pick<Refusals, "get" | "hasBeenFull" | "mostOutbound">;
-  readonly search: Pick<Search, "addresses" | "dueAtMs" | "lastDialAtMs">;
+  readonly search: Pick<Search, "addresses" | "dueAtMs">;
   readonly droppedPeers: Pick<DroppedPeers, "recent" | "isSpared" | "isWaiting">;
   readonly dropBackoff: Pick<
     DropBackoff,

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { decideDrop, type DropInput } from "../../../../agent/apply/slots/decideDrop.ts";
 import type { OutboundPeer } from "../../../../agent/apply/slots/describeOutbound.ts";
-import type { Contribution } from "../../../../agent/apply/slots/messageRates.ts";
+import type { MessageCounts } from "../../../../agent/core/CoreApi.ts";
 
 /** Public peers p1, p2, …; the first is the youngest. */
 function crowd(count: number, ...differing: readonly Partial<OutboundPeer>[]): OutboundPeer[] {
@@ -16,10 +16,9 @@ function crowd(count: number, ...differing: readonly Partial<OutboundPeer>[]): O
   }));
 }
 
-/** What p1, p2, … give; nothing by default. */
-function giving(...differing: readonly Partial<Contribution>[]) {
-  const idle = { uniqueRate: 0, duplicateRate: 0, isNeeded: false };
-  return new Map(crowd(9).map(({ id }, index) => [id, { ...idle, ...differing[index] }]));
+/** What p1, p2, … have brought; nothing by default. */
+function bringing(...differing: readonly Partial<MessageCounts>[]) {
+  return new Map(crowd(9).map(({ id }, index) => [id, { unique: 0, duplicate: 0, ...differing[index] }]));
 }
 
 const full = {
@@ -33,7 +32,8 @@ const full = {
   outbound: crowd(8),
   isForeignSlotTaken: false,
   isOutOfSync: false,
-  contributions: giving(),
+  messages: bringing(),
+  neededId: undefined,
   sinceLast: 0,
   isUnsettled: false,
 } as const;
@@ -59,20 +59,14 @@ describe("making room", () => {
     ["is needless once a slot is free", { outbound: crowd(7) }, "waiting"],
     ["needs a recent refusal", { sinceLast: 15_001 }, "waiting"],
     ["waits for the result of the last drop", { isUnsettled: true }, "waiting"],
+    ["drops the peer that brings the fewest new messages", { messages: bringing({ unique: 1 }) }, "p2"],
+    ["keeps a second path before an idle peer", { messages: bringing({ duplicate: 1 }) }, "p2"],
     [
-      "drops the peer that brings the fewest new messages",
-      { contributions: giving({ uniqueRate: 1 }) },
-      "p2",
-    ],
-    ["keeps a second path before an idle peer", { contributions: giving({ duplicateRate: 1 }) }, "p2"],
-    [
-      "never drops the peer that Core depends on",
-      { contributions: giving({ isNeeded: true }), slots: 2, outbound: crowd(2, {}, { isSpared: true }) },
+      "does not drop a restored peer again",
+      { neededId: "p1", slots: 2, outbound: crowd(2, { isSpared: true }, { isSpared: true }) },
       "needed",
     ],
-    ["keeps a peer that has not seen a ledger yet", { outbound: crowd(8, { ageSeconds: 5 }) }, "p2"],
-    ["waits for the counts of messages", { contributions: undefined }, "waiting"],
-    ["needs the counts of messages", { contributions: "unreadable" }, "no-counts"],
+    ["needs the counts of messages", { messages: undefined }, "no-counts"],
     [
       "waits for a new connection to bring something",
       { outbound: crowd(8).map((peer) => ({ ...peer, ageSeconds: 0 })) },

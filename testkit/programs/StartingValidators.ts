@@ -1,16 +1,16 @@
-import { Applier } from "../../../agent/apply/Applier.ts";
-import { parseAgentSettings } from "../../../agent/agentSettings.ts";
-import { knownPassphrases } from "../../../lib/contract/networks.ts";
-import type { Peer } from "../../../lib/contract/Peer.ts";
-import { CoreDatabase } from "../../../testkit/core/fake/CoreDatabase.ts";
-import { CoreModel } from "../../../testkit/core/fake/CoreModel.ts";
-import { FakeNetwork } from "../../../testkit/core/fake/FakeNetwork.ts";
-import { ModelCoreApi } from "../../../testkit/core/fake/ModelCoreApi.ts";
-import { ModelProbe } from "../../../testkit/core/fake/ModelProbe.ts";
-import { ProcessClock } from "../../../testkit/time/ProcessClock.ts";
-import { SeededRandom } from "../../../testkit/time/SeededRandom.ts";
-import { VirtualClock } from "../../../testkit/time/VirtualClock.ts";
-import { makeValidator } from "../../../testkit/fixtures/makeValidator.ts";
+import { Applier } from "../../agent/apply/Applier.ts";
+import { parseAgentSettings } from "../../agent/agentSettings.ts";
+import { knownPassphrases } from "../../lib/contract/networks.ts";
+import type { Peer } from "../../lib/contract/Peer.ts";
+import { CoreDatabase } from "../core/fake/CoreDatabase.ts";
+import { CoreModel, type CoreModelOptions } from "../core/fake/CoreModel.ts";
+import { FakeNetwork } from "../core/fake/FakeNetwork.ts";
+import { ModelCoreApi } from "../core/fake/ModelCoreApi.ts";
+import { ModelProbe } from "../core/fake/ModelProbe.ts";
+import { ProcessClock } from "../time/ProcessClock.ts";
+import { SeededRandom } from "../time/SeededRandom.ts";
+import { VirtualClock } from "../time/VirtualClock.ts";
+import { makeValidator } from "../fixtures/makeValidator.ts";
 
 const passphrase = knownPassphrases.get("testnet") ?? "";
 const nothing = (): void => undefined;
@@ -32,6 +32,8 @@ export interface PodStart {
   readonly agentAfter: number;
   /** From Core's start until all agents have a list that contains it. */
   readonly listedAfter: number;
+  readonly namespace?: string;
+  readonly core?: Partial<CoreModelOptions>;
 }
 
 export interface StartingValidatorsOptions {
@@ -41,6 +43,8 @@ export interface StartingValidatorsOptions {
   /** Also lists five addresses that never answer and one Core of another passphrase. */
   readonly strangers: boolean;
   readonly seed: number;
+  /** Further variables of each agent. */
+  readonly environment?: Readonly<Record<string, string>>;
 }
 
 /**
@@ -75,16 +79,24 @@ export class StartingValidators {
     return Math.max(...this.#options.pods.map(({ coreAt }) => coreAt));
   }
 
-  /** The Cores that the first one reaches through authenticated peers, itself included. */
-  component(): ReadonlySet<CoreModel> {
-    const found = new Set(this.cores.slice(0, 1));
-    for (const core of found) for (const { other } of this.network.connectionsOf(core)) found.add(other);
+  /** Those of these Cores that the first one reaches through them, itself included. */
+  component(among = this.cores): ReadonlySet<CoreModel> {
+    const found = new Set(among.slice(0, 1));
+    for (const core of found)
+      for (const { other } of this.network.connectionsOf(core)) if (among.includes(other)) found.add(other);
     return found;
   }
 
   /** When the Core's last ledger closed; undefined if none has closed since the start. */
   closedAt({ database }: CoreModel): number | undefined {
     return database.ledger > this.#options.ledger ? database.closedAt : undefined;
+  }
+
+  /** Starts a Core that has no agent. */
+  startCore(options: Pick<CoreModelOptions, "address" | "name"> & Partial<CoreModelOptions>): CoreModel {
+    const core = new CoreModel({ clock: this.#clock, network: this.network, passphrase, ...options });
+    core.start();
+    return core;
   }
 
   end(): void {
@@ -96,24 +108,36 @@ export class StartingValidators {
     const database = new CoreDatabase();
     database.ledger = this.#options.ledger;
     if (database.ledger > 1) database.closedAt = -60_000;
-    return new CoreModel({ clock: this.#clock, network: this.network, name, address, passphrase, database });
+    return new CoreModel({
+      clock: this.#clock,
+      network: this.network,
+      name,
+      address,
+      passphrase,
+      database,
+      ...this.#options.pods[index]?.core,
+    });
   }
 
   #addStrangers(): void {
     const first = this.cores.length + 1;
     for (let index = first; index <= first + unreachable; index += 1) this.#listed.push(makeValidator(index));
     const { name, peerString: address } = makeValidator(first);
-    const core = { clock: this.#clock, network: this.network, name, address };
-    new CoreModel({ ...core, passphrase: "Nobody's Network ; 1999" }).start();
+    this.startCore({ name, address, passphrase: "Nobody's Network ; 1999" });
   }
 
   #plan(index: number, core: CoreModel): void {
-    const { agentAfter, coreAt, listedAfter } = this.#options.pods[index] ?? {
+    const {
+      agentAfter,
+      coreAt,
+      listedAfter,
+      namespace = "validators",
+    } = this.#options.pods[index] ?? {
       coreAt: 0,
       agentAfter: 0,
       listedAfter: 0,
     };
-    const peer = makeValidator(index + 1);
+    const peer = makeValidator(index + 1, { namespace });
     this.time.after(coreAt, () => core.start());
     this.time.after(coreAt + listedAfter, () => this.#list(peer));
     this.time.after(coreAt + agentAfter, () => {
@@ -128,7 +152,7 @@ export class StartingValidators {
     for (const applier of this.#appliers) applier.notify();
   }
 
-  #applier({ ip, name }: Peer, core: CoreModel): Applier {
+  #applier({ ip, name, namespace }: Peer, core: CoreModel): Applier {
     return new Applier({
       core: new ModelCoreApi(core),
       probe: new ModelProbe(this.network, core),
@@ -150,9 +174,10 @@ export class StartingValidators {
       metrics,
       settings: parseAgentSettings({
         POD_NAME: `${name}-0`,
-        POD_NAMESPACE: "validators",
+        POD_NAMESPACE: namespace,
         POD_UID: name,
         POD_IP: ip,
+        ...this.#options.environment,
       }),
     });
   }

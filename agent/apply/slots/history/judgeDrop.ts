@@ -2,7 +2,7 @@ import type { RefusalReason } from "../../../../lib/contract/status/statusCodes.
 import type { Refusal } from "./Refusals.ts";
 
 /** A drop that made room, until it is known to have helped. */
-export interface Trial {
+export interface PendingDrop {
   /** The validator, as validatorKey names it. */
   readonly validator: string;
   /** The node id that it claimed. */
@@ -15,8 +15,8 @@ export interface Trial {
   readonly isConnected: boolean;
 }
 
-/** What a reconcile shows of a trial. */
-export interface TrialEvidence {
+/** What a reconcile shows of a drop. */
+export interface DropEvidence {
   /** The node id of the validator's authenticated connection, if it has one. */
   readonly connectedId: string | undefined;
   /** Where it answers the agent. */
@@ -26,7 +26,7 @@ export interface TrialEvidence {
   readonly hasReturned: boolean;
 }
 
-export type TrialVerdict =
+export type DropVerdict =
   | { readonly is: "open"; readonly isConnected: boolean }
   | { readonly is: "over" }
   /** No drop can help any validator. */
@@ -40,17 +40,17 @@ export type TrialVerdict =
 const afterMs = { connected: 1_000, deadline: 10_000, over: 30_000 };
 
 /** Says what has come of a drop. A cause counts only if two dials have shown it: two that cross look like a refusal. */
-export function judgeTrial(trial: Trial, evidence: TrialEvidence, now: number): TrialVerdict {
+export function judgeDrop(drop: PendingDrop, evidence: DropEvidence, now: number): DropVerdict {
   const { address, connectedId, hasReturned, refusal } = evidence;
-  const elapsedMs = now - trial.at;
-  const following = (isConnected: boolean): TrialVerdict =>
+  const elapsedMs = now - drop.at;
+  const following = (isConnected: boolean): DropVerdict =>
     elapsedMs < afterMs.over ? { is: "open", isConnected } : { is: "over" };
   // A Core without an inbound slot refuses only after this one has accepted.
-  if (connectedId === trial.id) return following(trial.isConnected || elapsedMs >= afterMs.connected);
+  if (connectedId === drop.id) return following(drop.isConnected || elapsedMs >= afterMs.connected);
   if (connectedId !== undefined) return { is: "futile", why: "it has another node id than it claimed" };
-  const isEvident = refusal !== undefined && refusal.lastAt > trial.at && refusal.cause === refusal.confirmed;
+  const isEvident = refusal !== undefined && refusal.lastAt > drop.at && refusal.cause === refusal.confirmed;
   const cause = isEvident ? refusal.cause : undefined;
-  if (!trial.isConnected && cause === "preferred-only")
+  if (!drop.isConnected && cause === "preferred-only")
     return { is: "futile", why: "Core refuses it with a free slot, too", cause };
   if (hasReturned)
     return {
@@ -58,9 +58,9 @@ export function judgeTrial(trial: Trial, evidence: TrialEvidence, now: number): 
       why: "the dropped peers returned, so Core seems to prefer them",
       isPreferred: true,
     };
-  if (trial.isConnected) {
+  if (drop.isConnected) {
     // A validator that restarts also loses its connection. One that was displaced is refused again.
-    if (cause !== "slots-full" || address !== trial.address) return following(true);
+    if (cause !== "slots-full" || address !== drop.address) return following(true);
     return { is: "failed", why: "Core gives its slot to peers that it prefers" };
   }
   if (cause === "remote") return { is: "refused-remotely" };
