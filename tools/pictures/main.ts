@@ -37,8 +37,8 @@ async function startValidators(cluster: LocalCluster): Promise<void> {
   }
   await eventually("all Cores are connected", longPatience, () => cluster.meshed(pods));
   for (const { name, process: agent } of cluster.agents())
-    await eventually(`${name} is healthy`, longPatience, () =>
-      agent.lines.some(({ event }) => event === "core.healthy"),
+    await eventually(`${name} has passed the health gate`, longPatience, () =>
+      agent.lines.some(({ event }) => event === "core.reload.unsupported"),
     );
 }
 
@@ -67,7 +67,7 @@ async function takePictures(url: string, executablePath: string): Promise<void> 
     await eventually(
       "the other agents miss the stopped Core",
       longPatience,
-      async () => (await page.getByText("3 of 4").count()) >= 4,
+      async () => (await page.getByText("4 of 5 agree").count()) >= 4,
     );
     await take("light", "does not answer its agent");
     await page.locator("table").getByRole("link", { name: stopped }).click();
