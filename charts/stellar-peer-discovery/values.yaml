@@ -189,11 +189,11 @@ agent:
   # The path of the config-reload request, with a leading / and no white space, such as /config-reload.
   reloadPath: /http-command?admin=true&command=config-reload
   # How many peers an agent asks its Core to connect to, from 1 to 1000. Keep it at or below Core's
-  # TARGET_PEER_CONNECTIONS. An agent asks for at most 12 in a network of more than 41 validators, and for at most half
-  # if Core's quorum set has a member that is not in the peer list.
+  # TARGET_PEER_CONNECTIONS. An agent asks for at most 12 in a network of more than 41 validators, and for fewer
+  # while Core needs room to dial validators outside the cluster (docs/slots.md).
   maxDialedPeers: 8
   # When the agent may drop a peer of its Core: never, dead (only a connection to an address that a validator has left)
-  # or auto (also one outbound peer, to make room for a validator of yours or for Core's own dials). The annotation
+  # or auto (also one outbound peer, to make room for a validator of yours or to yield a slot to Core). The annotation
   # drop-peers overrides it.
   dropPeers: auto
   # Gives the agents of validators a readiness probe, so that a pod is Ready only while its Core is healthy. Disruption
