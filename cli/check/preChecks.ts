@@ -14,7 +14,7 @@ import { readPod } from "../../lib/inject/readPod.ts";
 import { deployedSettings } from "../cluster/Installation.ts";
 import { observe, seenItems } from "../cluster/observe.ts";
 import { observeInstallations } from "../cluster/observeInstallations.ts";
-import type { DrainStatus } from "../drain/assessDrain.ts";
+import type { DrainStatus } from "../status/Status.ts";
 import { observeServices } from "../drain/observeDrain.ts";
 import { hasUsualPeerPort, leadsToPeerPort, serviceFindings } from "../drain/serviceFindings.ts";
 import { type Finding, notVisible } from "../findings/Finding.ts";

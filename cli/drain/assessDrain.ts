@@ -7,6 +7,7 @@ import type { Finding } from "../findings/Finding.ts";
 import type { StatusObservation } from "../status/StatusObservation.ts";
 import type { Network } from "../network/Network.ts";
 import { networksOf } from "../status/sightCores.ts";
+import type { DrainStatus } from "../status/Status.ts";
 import { coverageOf, isObserved, listBudgets } from "./Coverage.ts";
 import {
   describeSilence,
@@ -17,6 +18,7 @@ import {
 } from "./DrainNetwork.ts";
 import {
   describeSpare,
+  describeUnknown,
   evictionFindings,
   type Evictions,
   findingsForAnyBudget,
@@ -27,13 +29,6 @@ import type { DrainObservation } from "./observeDrain.ts";
 import { placementFindings } from "./placementFindings.ts";
 import { orderedFindings, unprobedFindings } from "./readinessFindings.ts";
 import { leadsToPeerPort, serviceFindings } from "./serviceFindings.ts";
-
-/** How one network fares in a node drain. */
-export interface DrainStatus {
-  /** `blocked`: the drain waits, because a validator can't be evicted. */
-  readonly verdict: "safe" | "unsafe" | "blocked" | "unknown";
-  readonly detail: string;
-}
 
 interface Assessment {
   readonly drains: readonly DrainStatus[];
@@ -55,7 +50,7 @@ function findGuesses(given: Evictions): readonly string[] {
   return [
     network.silent.length > 0 && describeSilence(network.silent),
     !network.hoped.hasQuorum && "the validators that are up have no quorum",
-    !isProvenSafe(given) && `it is not known whether these vote: ${listMembers(network.unknown)}`,
+    !isProvenSafe(given) && describeUnknown(network),
     pending.length > 0 && `no budget protects a Pending pod: ${listMembers(pending)}`,
     unobserved.length > 0 && `Kubernetes has not yet evaluated ${listBudgets(unobserved)}`,
     ...new Set(evictable.map((member) => risks.get(member)?.why)),

@@ -51,6 +51,10 @@ export function describeSpare({ members, missing, name, proven }: DrainNetwork):
   return `${name} can spare ${proven.spare === 0 ? "none" : proven.spare} of its ${count} here${lacks}`;
 }
 
+export function describeUnknown({ unknown }: DrainNetwork): string {
+  return `it is not known which of ${listMembers(unknown)} vote`;
+}
+
 function adviseReturn({ missing }: DrainNetwork): string {
   return `bring back ${listMembers(missing)} before any drain`;
 }
@@ -66,9 +70,11 @@ function adviseBudgets(given: Evictions): string {
       : "give the validators a label that their neighbors lack, so that a budget can select them";
   if (proposal.budgets.length === 0) return moveFirst;
   if (proposal.limit > 0) return `apply the right budget${describeProposal(proposal)}`;
-  const first = isDegraded
-    ? adviseReturn(network)
-    : `no set of budgets can allow an eviction safely, so ${moveFirst}`;
+  const why =
+    network.proven.spare < network.hoped.spare
+      ? describeUnknown(network)
+      : "no set of budgets can allow an eviction safely";
+  const first = isDegraded ? adviseReturn(network) : `${why}, so ${moveFirst}`;
   return `${first}; to hold drains until then, apply this${describeProposal(proposal)}`;
 }
 

@@ -1,4 +1,3 @@
-import type { DrainStatus } from "../drain/assessDrain.ts";
 import type { Finding } from "../findings/Finding.ts";
 import type { LinkStatus } from "../../lib/contract/status/LinkStatus.ts";
 import type { Verdict } from "../findings/Verdict.ts";
@@ -52,6 +51,13 @@ export type AgentStatus =
       readonly connected: number;
       readonly missing: readonly string[];
     });
+
+/** How one network fares in a node drain. */
+export interface DrainStatus {
+  /** `blocked`: the drain waits, because a validator can't be evicted. */
+  readonly verdict: "safe" | "unsafe" | "blocked" | "unknown";
+  readonly detail: string;
+}
 
 /** Parts of a status that the user may lack permission to read. */
 export type StatusPart =

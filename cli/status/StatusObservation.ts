@@ -8,7 +8,7 @@ import type { Installation } from "../cluster/Installation.ts";
 import type { Observed } from "../cluster/observe.ts";
 import type { DrainObservation } from "../drain/observeDrain.ts";
 import type { Workload } from "../rollout/observeOwner.ts";
-import type { MissingPods } from "./causes/missingPods.ts";
+import type { MissingPodsObservation } from "./causes/missingPods.ts";
 import type { AgentAnswer } from "./observeAgents.ts";
 
 /** The parts of a StellarNode (stellar.org/v1alpha1) that are read here. */
@@ -17,7 +17,7 @@ export interface StellarNode extends KubeObject {
 }
 
 /** Everything needed to compute a status. */
-export interface StatusObservation {
+export interface StatusObservation extends MissingPodsObservation {
   /** Milliseconds since 1970. */
   readonly now: number;
   /** Where the list and the Lease are. */
@@ -48,10 +48,6 @@ export interface StatusObservation {
   readonly unlabeledPods?: Observed<readonly ClusterPod[]>;
   /** The StatefulSets and Deployments that could be read. */
   readonly workloads?: readonly Workload[];
-  /** Why Deployments can't be listed. */
-  readonly deploymentsHidden?: string;
-  /** The pods that workloads of validators lack. */
-  readonly missingPods?: Observed<readonly MissingPods[]>;
   /** The responses of these pods' agents, by `namespace/pod`. */
   readonly agents: ReadonlyMap<string, AgentAnswer>;
   /** `absent`: the release follows no other clusters. */

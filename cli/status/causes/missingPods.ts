@@ -8,7 +8,6 @@ import type { ClusterApi } from "../../cluster/openCluster.ts";
 import { readWarning } from "../../cluster/podEvents.ts";
 import { type Finding, notVisible } from "../../findings/Finding.ts";
 import type { Workload } from "../../rollout/observeOwner.ts";
-import type { StatusObservation } from "../StatusObservation.ts";
 
 export interface MissingPods {
   readonly namespace: string;
@@ -18,6 +17,13 @@ export interface MissingPods {
   readonly pods: readonly string[];
   /** The controller's last Event if that is a warning, or a Deployment's ReplicaFailure. */
   readonly warning: string | undefined;
+}
+
+export interface MissingPodsObservation {
+  /** The pods that workloads of validators lack. */
+  readonly missingPods?: Observed<readonly MissingPods[]>;
+  /** Why Deployments can't be listed. */
+  readonly deploymentsHidden?: string;
 }
 
 /** Any tenant can ask for any number of replicas, and of workloads. */
@@ -90,7 +96,7 @@ export async function observeMissingPods(
 export function missingPodFindings({
   deploymentsHidden,
   missingPods: missing,
-}: StatusObservation): readonly Finding[] {
+}: MissingPodsObservation): readonly Finding[] {
   if (missing?.state === "unknown")
     return [{ ...notVisible("StatefulSets, which show missing pods", missing.detail), severity: "note" }];
   const found = (missing ? seenItems(missing) : []).flatMap(

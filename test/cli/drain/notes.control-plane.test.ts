@@ -13,7 +13,7 @@ import { eventually, patience } from "../../../testkit/time/eventually.ts";
 import { neverAborted as signal } from "../../../testkit/api/neverAborted.ts";
 import { RecordedTerminal } from "../../../testkit/programs/RecordedTerminal.ts";
 import { runCommand } from "../../../testkit/process/runCommand.ts";
-import { validator } from "./drainFleet.ts";
+import { drainFleet, validator } from "./drainFleet.ts";
 
 const control = await useControlPlane(import.meta.url);
 
@@ -29,16 +29,18 @@ describe("the notes on a drain, on a real API server", { skip: control.skip }, (
     );
   }
 
-  /** No agent runs here, so each pod's answer is supplied: four validators need three, and a watcher follows them. */
+  /** The release and each agent's answer are supplied: four validators need three, and a watcher follows them. */
   async function readStatus(as?: string): Promise<Status> {
     const { api } = openCluster({ kubeconfig: control.kubeconfig, as }, new RecordedTerminal());
     api.proxyPod = ({ name }) =>
       Promise.resolve({
         version: "1",
-        apply: { core: { trust: { nodeId: name, quorumSet: { t: 3, v: letters } } } },
+        apply: { core: { verdict: "healthy", trust: { nodeId: name, quorumSet: { t: 3, v: letters } } } },
       });
     try {
-      return assessStatus(await observeStatus(api, { clock: systemClock, namespace, signal }));
+      const { installations, namespaces } = drainFleet([validator("a", { namespace })], () => undefined);
+      const observation = await observeStatus(api, { clock: systemClock, namespace, signal });
+      return assessStatus({ ...observation, installations, namespaces });
     } finally {
       api.close();
     }
@@ -68,6 +70,20 @@ describe("the notes on a drain, on a real API server", { skip: control.skip }, (
   function setStatus(object: string, status: object): Promise<string> {
     const patch = ["--subresource=status", "--type=merge", "-p", JSON.stringify({ status })];
     return control.kubectl(["-n", namespace, "patch", object, ...patch]);
+  }
+
+  /** Stands in for the controller of all budgets. */
+  async function countPods(): Promise<void> {
+    const status = {
+      observedGeneration: 1,
+      expectedPods: 4,
+      currentHealthy: 4,
+      desiredHealthy: 3,
+      disruptionsAllowed: 1,
+    };
+    const budgets = await control.kubectl(["-n", namespace, "get", "pdb", "-o", "name"]);
+    for (const budget of budgets.split("\n").filter(Boolean))
+      await setStatus(budget, budget.endsWith("/second") ? { ...status, expectedPods: 1 } : status);
   }
 
   before(async () => {
@@ -110,7 +126,12 @@ describe("the notes on a drain, on a real API server", { skip: control.skip }, (
   });
 
   it("the printed budget replaces two that block each other, and lets one validator go", async () => {
-    const verdicts = async () => (await readStatus()).drains?.map(({ verdict }) => verdict);
+    const verdicts = async () => {
+      await countPods();
+      return (await readStatus()).drains?.map(({ verdict }) => verdict);
+    };
+    const ready = { phase: "Running", conditions: [{ type: "Ready", status: "True" }] };
+    await Promise.all([...letters, "watcher"].map((name) => setStatus(`pod/${name}`, ready)));
     assert.deepEqual(await verdicts(), ["unsafe"]);
     await follow("drain-unsafe");
     assert.deepEqual(await verdicts(), ["safe"]);
@@ -121,21 +142,10 @@ describe("the notes on a drain, on a real API server", { skip: control.skip }, (
       metadata: { name: "second" },
       spec: { maxUnavailable: 1, selector },
     });
-    const ready = { phase: "Running", conditions: [{ type: "Ready", status: "True" }] };
-    await Promise.all(["a", "b", "watcher"].map((name) => setStatus(`pod/${name}`, ready)));
     await assert.rejects(evict("a"), /more than one PodDisruptionBudget/);
     assert.deepEqual(await verdicts(), ["blocked"]);
     await follow("drain-blocked");
     assert.deepEqual(await verdicts(), ["safe"]);
-    // This stands in for the budget's controller.
-    const budget = (await control.kubectl(["-n", namespace, "get", "pdb", "-o", "name"])).trim();
-    await setStatus(budget, {
-      observedGeneration: 1,
-      expectedPods: 4,
-      currentHealthy: 4,
-      desiredHealthy: 3,
-      disruptionsAllowed: 1,
-    });
     await evict("a");
     await assert.rejects(evict("b"), /disruption budget/);
     await evict("watcher");
