@@ -57,7 +57,7 @@ describe("an agent whose Core's quorum set has a member that does not exist", ()
     assert.deepEqual([scene.isConfirmed(), scene.log.about("peers.confirmed")], [false, []]);
     heal();
     await scene.clock.advance(10_000);
-    assert.deepEqual([peers().length, scene.isConfirmed(), scene.core.drops], [6, true, []]);
+    assert.deepEqual([peers().length, scene.isConfirmed(), scene.core.drops.length], [6, true, 0]);
   });
 });
 
@@ -99,6 +99,6 @@ describe("an agent whose Core's quorum set has a member outside the cluster", ()
     scene.probe.identify = (address) => Promise.resolve(address.startsWith("127.") ? "v1" : "unlisted");
     scene.publish([makeValidator(1), ...liars]);
     await run(60_000);
-    assert.deepEqual([peers().includes("unlisted"), peers().length, scene.core.drops], [true, 3, []]);
+    assert.deepEqual([peers().includes("unlisted"), peers().length, scene.core.drops.length], [true, 3, 0]);
   });
 });
