@@ -85,6 +85,11 @@ export class MemoryCluster {
     await this.#slices.sync(serviceOf(node, endpoint), pods);
   }
 
+  /** Creates a suspended StellarNode, which has no pod. */
+  async addSuspended({ name, namespace }: NodeName): Promise<void> {
+    await this.#api.create(objects.node(name, { namespace, suspended: true }), { signal: neverAborted });
+  }
+
   async close(): Promise<void> {
     this.#ending.abort(new Error("the cluster has closed"));
     await Promise.all([this.#kubelet, this.#server.close()]);

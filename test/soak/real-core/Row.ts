@@ -10,6 +10,9 @@ export interface Row {
   readonly bound?: { readonly text: string; readonly held: boolean };
 }
 
+/** Every row of a comparison has a bound. */
+export type BoundedRow = Row & Required<Pick<Row, "bound">>;
+
 export interface Outcome {
   readonly scenario: string;
   readonly rows: readonly Row[];

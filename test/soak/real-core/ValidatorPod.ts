@@ -128,6 +128,12 @@ export class ValidatorPod {
     await agents?.cluster.show(this.#options, undefined);
   }
 
+  /** After `abandon`: removes the pod from the API and from its stable addresses. */
+  async reportGone(): Promise<void> {
+    await this.#options.route?.(undefined);
+    await this.#options.agents?.cluster.show(this.#options, undefined);
+  }
+
   /** Gives up the pod, and returns its host for the caller to end. The API shows it until the next one is scheduled. */
   abandon(): Host {
     const { host } = this.#current;

@@ -13,7 +13,7 @@ import { playScenarios } from "./loopback/playScenarios.ts";
 /** `npm run test:long -- core`: runs agents with real Cores, if stellar-core is available. */
 
 /** Each network of a comparison takes one of 255 subnets. */
-const maxRuns = 6;
+const maxRuns = 5;
 
 function list(group: readonly { readonly name: string; readonly title: string }[]): string {
   return group.map(({ name, title }) => `  ${name.padEnd(17)} ${title}`).join("\n");

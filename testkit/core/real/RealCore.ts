@@ -138,7 +138,8 @@ export class RealCore implements LocalCore {
   /** Starts its process on this host, and waits for nothing. */
   launch(host: Host): ChildProcess {
     const { directory } = this;
-    const command = [this.#binary, "--conf", file, "--console", "run"];
+    const flags = this.#configuration.waitsForConsensus ? ["--wait-for-consensus"] : [];
+    const command = [this.#binary, "--conf", file, "--console", "run", ...flags];
     this.#host = host;
     this.#child = host.run({ command, directory, log: join(directory, logFile), environment: process.env });
     return this.#child;
@@ -212,6 +213,21 @@ export class RealCore implements LocalCore {
 
   async dial(address: string): Promise<void> {
     await this.#ask(`/connect?peer=${address.replace(":", "&port=")}`);
+  }
+
+  /** Whether it queues this signed transaction. False while it is down. */
+  async submit(envelope: Buffer): Promise<boolean> {
+    const blob = encodeURIComponent(envelope.toString("base64"));
+    return (await this.#ask(`/tx?blob=${blob}`).catch(() => "")).includes('"PENDING"');
+  }
+
+  /** The ledgers on which it saw consensus, by its log (LedgerManagerImpl::valueExternalized, v27.1.0). */
+  async agreedLedgers(): Promise<readonly { readonly ledger: number; readonly transactions: number }[]> {
+    const pattern = /Got consensus: \[seq=(\d+), prev=\w+, txs=(\d+)/;
+    return (await this.logged(pattern)).map((line) => {
+      const [, ledger, transactions] = pattern.exec(line) ?? [];
+      return { ledger: Number(ledger), transactions: Number(transactions) };
+    });
   }
 
   /** The matching lines of its log, from all its starts. */

@@ -35,6 +35,8 @@ export interface CoreConfiguration {
   readonly inboundSlots?: number;
   /** Follows the quorum and relays its messages, but does not vote. */
   readonly watcher?: boolean;
+  /** Runs with `--wait-for-consensus`: it does not vote before it has seen the network close a ledger. */
+  readonly waitsForConsensus?: boolean;
   /** Serves the admin HTTP on all addresses. Only for a Core in a private network namespace. */
   readonly publicHttp?: boolean;
 }

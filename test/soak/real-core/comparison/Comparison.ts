@@ -1,4 +1,4 @@
-import type { Row } from "../Row.ts";
+import type { BoundedRow } from "../Row.ts";
 import type { RoutedNetwork } from "./RoutedNetwork.ts";
 
 /**
@@ -12,10 +12,13 @@ export type Repeat = <Result>(
   weight?: number,
 ) => Promise<readonly Result[]>;
 
+/** How much later than Core alone a Core with an agent may be. */
+export const laterSeconds = 10;
+
 /** A scenario that is played with agents and with Core alone at the same time. */
 export interface Comparison {
   /** For `--only`. */
   readonly name: string;
   readonly title: string;
-  readonly play: (repeat: Repeat) => Promise<readonly Row[]>;
+  readonly play: (repeat: Repeat) => Promise<readonly BoundedRow[]>;
 }

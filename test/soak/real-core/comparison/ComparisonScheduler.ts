@@ -39,14 +39,14 @@ export class ComparisonScheduler {
     this.#options = options;
   }
 
-  async play(comparisons: readonly Comparison[]): Promise<readonly Outcome[]> {
+  /** Reports each outcome as soon as it is known. */
+  async play(comparisons: readonly Comparison[], report: (outcome: Outcome) => Promise<void>): Promise<void> {
     const progress = (): void =>
       this.#options.say(`… ${this.#ended} of ${this.#runs.length} networks have ended`);
     const ticking = setInterval(progress, 30_000);
-    const outcomes = await Promise.all(comparisons.map((comparison) => this.#compare(comparison)));
+    await Promise.all(comparisons.map(async (comparison) => report(await this.#compare(comparison))));
     await Promise.allSettled(this.#runs);
     clearInterval(ticking);
-    return outcomes;
   }
 
   async #compare({ name, play }: Comparison): Promise<Outcome> {

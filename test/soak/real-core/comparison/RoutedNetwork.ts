@@ -3,6 +3,7 @@ import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { knownPassphrases } from "../../../../lib/contract/networks.ts";
+import { openSlowLink } from "./openSlowLink.ts";
 import { Outsider } from "./Outsider.ts";
 import { ranges, type Router } from "./Router.ts";
 import {
@@ -57,12 +58,25 @@ export interface Population {
   readonly agents: "auto" | "dead" | "never" | undefined;
   /** Whether the StellarNodes advertise their ClusterIPs. */
   readonly advertised?: boolean;
-  /** Cores that accept calls. Each validator has them all in KNOWN_PEERS. Only the first relays consensus. */
+  /** Cores that accept calls. Each validator has them all in KNOWN_PEERS. */
   readonly publicPeers?: number;
+  /** How many of them follow the validators and relay their messages; one by default. The others are idle. */
+  readonly relays?: number;
+  /** The quorum set has one more member, whose StellarNode is suspended. */
+  readonly hasSuspended?: boolean;
+  /** By default, all are in one namespace. */
+  readonly namespaceOf?: (index: number) => string;
+  /** The API shows no validator until its `report` is called. */
+  readonly unreported?: boolean;
   /** A validator outside the cluster, without which the quorum closes no ledger. */
   readonly needs?: CoreIdentity;
   /** A validator's own settings. Its `knownPeers` are added to the public peers. */
   readonly configure: (siblings: readonly Sibling[], publicPeers: readonly string[]) => Partial<CoreSettings>;
+}
+
+export interface Caller {
+  readonly core: RealCore;
+  readonly stop: () => Promise<void>;
 }
 
 export function atClusterIp({ clusterIp }: StableAddresses): string {
@@ -75,6 +89,8 @@ export function atClusterIp({ clusterIp }: StableAddresses): string {
  */
 export class RoutedNetwork extends PrivateNetwork {
   readonly run: number;
+  /** The public peers of `populate` that follow the validators. */
+  readonly relays: RealCore[] = [];
   readonly #options: RoutedNetworkOptions;
   #addresses = 0;
   #members = 0;
@@ -90,21 +106,23 @@ export class RoutedNetwork extends PrivateNetwork {
   async populate(population: Population): Promise<void> {
     await mkdir(this.#options.directory, { recursive: true });
     const members = this.#makeMembers("v", population.count);
+    const suspended = population.hasSuspended ? [makeCoreIdentity("suspended")] : [];
+    const quorum = [...members, ...suspended];
     this.#quorum = population.needs
-      ? { quorum: [...members, population.needs], thresholdPercent: 100 }
-      : { quorum: members };
-    const publicPeers: string[] = [];
-    for (let index = 1; index <= (population.publicPeers ?? 0); index += 1)
-      publicPeers.push((await this.startPublicPeer(`public${index}`, index === 1 ? {} : idle)).address);
+      ? { quorum: [...quorum, population.needs], thresholdPercent: 100 }
+      : { quorum };
+    const publicPeers = await this.#startPublicPeers(population);
     if (population.agents)
       await this.enableAgents({ ip: routerAddress, syncDelayMs }, { DROP_PEERS: population.agents });
-    for (const member of members) {
+    for (const { name } of suspended) await this.cluster?.addSuspended({ name, namespace: namespaces.own });
+    for (const [index, member] of members.entries()) {
       const own = population.configure(
         members.filter((other) => other !== member),
         publicPeers,
       );
       const settings = { ...own, knownPeers: [...publicPeers, ...(own.knownPeers ?? [])] };
-      this.validators.push(await this.#schedule(member, namespaces.own, settings, population.advertised));
+      const namespace = population.namespaceOf?.(index) ?? namespaces.own;
+      this.validators.push(await this.#schedule(member, namespace, settings, population));
     }
   }
 
@@ -150,9 +168,9 @@ export class RoutedNetwork extends PrivateNetwork {
   /**
    * Starts a Core that calls every validator that it is not connected to, and accepts no calls. Without an inbound
    * peer, a Core fills only three outbound slots (availableOutboundAuthenticatedSlots, v27.1.0). With an identity it
-   * votes. Resolves with a function that stops it.
+   * votes.
    */
-  async startCaller(identity?: CoreIdentity): Promise<() => Promise<void>> {
+  async startCaller(identity?: CoreIdentity): Promise<Caller> {
     const core = await this.#create(identity ?? makeCoreIdentity("caller"), { watcher: !identity });
     const host = await this.#addHost(ranges.caller);
     core.launch(host);
@@ -166,10 +184,40 @@ export class RoutedNetwork extends PrivateNetwork {
       }
     };
     call().catch(() => undefined);
-    return async () => {
+    const stop = async (): Promise<void> => {
       stopping.abort();
       await host.stop();
     };
+    return { core, stop };
+  }
+
+  /** Starts a watcher that calls one running Core over a slow link, and accepts no calls. */
+  async startDistantCaller(
+    name: string,
+    quorum: Quorum,
+    called: RealCore,
+    roundTripMs: number,
+  ): Promise<void> {
+    const ip = this.#nextAddress(ranges.caller);
+    await this.#options.router.addAddress(ip);
+    const target = { host: called.host.ip, port: peerPort };
+    const link = await openSlowLink({ ip, target, roundTripMs, signal: this.signal });
+    const core = await this.#create(makeCoreIdentity(name), { watcher: true, ...quorum });
+    core.launch(await this.#addHost(ranges.caller));
+    await this.until(`${name} answers`, async () => (await core.info()).ledger > 0);
+    await core.dial(link);
+    await this.until(`${name} is connected`, () => called.hasPeer(core));
+  }
+
+  /** The current pods of two groups can't reach each other until `act` settles. All still reach the API. */
+  async partition(
+    one: readonly ValidatorPod[],
+    other: readonly ValidatorPod[],
+    act: () => Promise<void>,
+  ): Promise<void> {
+    const ips = (group: readonly ValidatorPod[]): readonly string[] => group.map(({ host }) => host.ip);
+    await this.#options.router.partition(ips(one), ips(other), act);
+    this.note("the partition ends");
   }
 
   /** The validator's current pod can no longer call other pods. */
@@ -209,6 +257,17 @@ export class RoutedNetwork extends PrivateNetwork {
     if ((await this.time(what, limit, check)) === Infinity) throw new Error(`not within ${limit} s: ${what}`);
   }
 
+  /** Resolves with their addresses. */
+  async #startPublicPeers({ publicPeers = 0, relays = 1 }: Population): Promise<readonly string[]> {
+    const addresses: string[] = [];
+    for (let index = 1; index <= publicPeers; index += 1) {
+      const core = await this.startPublicPeer(`public${index}`, index <= relays ? {} : idle);
+      if (index <= relays) this.relays.push(core);
+      addresses.push(core.address);
+    }
+    return addresses;
+  }
+
   #makeMembers(prefix: string, count: number): readonly Sibling[] {
     const { number } = this.#options;
     const before = this.#members;
@@ -224,7 +283,7 @@ export class RoutedNetwork extends PrivateNetwork {
     member: Sibling,
     namespace: string,
     settings: Partial<CoreSettings>,
-    advertised = false,
+    { advertised, unreported }: Pick<Population, "advertised" | "unreported"> = {},
   ): Promise<ValidatorPod> {
     const { router } = this.#options;
     const { clusterIp, dnsName, name } = member;
@@ -238,7 +297,7 @@ export class RoutedNetwork extends PrivateNetwork {
       route: async (ip) =>
         void (await Promise.all([router.forward(clusterIp, ip), router.name(dnsName, ip)])),
     });
-    await validator.schedule();
+    await (unreported ? validator.scheduleUnreported() : validator.schedule());
     return validator;
   }
 
@@ -251,8 +310,11 @@ export class RoutedNetwork extends PrivateNetwork {
   }
 
   async #addHost(range: string): Promise<RoutedHost> {
-    const { number, router } = this.#options;
+    return this.own(await this.#options.router.addHost(this.#nextAddress(range)));
+  }
+
+  #nextAddress(range: string): string {
     this.#addresses += 1;
-    return this.own(await router.addHost(`${range}.${number}.${this.#addresses}`));
+    return `${range}.${this.#options.number}.${this.#addresses}`;
   }
 }

@@ -94,13 +94,19 @@ export class Router {
 
   /** Drops all that a host sends to other hosts until `act` settles. This process still reaches it. */
   async mute(ip: string, act: () => Promise<void>): Promise<void> {
-    const rule = ["FORWARD", "-s", ip, "-j", "DROP"];
-    await iptables("-I", ...rule);
-    try {
-      await act();
-    } finally {
-      await iptables("-D", ...rule);
-    }
+    await dropDuring(["-s", ip], act);
+  }
+
+  /** Drops all packets between two groups of hosts until `act` settles. */
+  async partition(one: readonly string[], other: readonly string[], act: () => Promise<void>): Promise<void> {
+    await dropDuring(["-s", one.join(), "-d", other.join()], () =>
+      dropDuring(["-s", other.join(), "-d", one.join()], act),
+    );
+  }
+
+  /** Gives this process another address. */
+  async addAddress(ip: string): Promise<void> {
+    await runCommand(["ip", "address", "add", `${ip}/32`, "dev", "lo"]);
   }
 
   /** Points a DNS name at `ip`, or removes it. No cache delays that. */
@@ -114,6 +120,16 @@ export class Router {
     } finally {
       await file.close();
     }
+  }
+}
+
+async function dropDuring(match: readonly string[], act: () => Promise<void>): Promise<void> {
+  const rule = ["FORWARD", ...match, "-j", "DROP"];
+  await iptables("-I", ...rule);
+  try {
+    await act();
+  } finally {
+    await iptables("-D", ...rule);
   }
 }
 

@@ -1,5 +1,5 @@
 import type { RealCore } from "../../../../testkit/core/real/RealCore.ts";
-import type { Row } from "../Row.ts";
+import type { BoundedRow } from "../Row.ts";
 
 type Answers = Readonly<Record<string, string>>;
 
@@ -17,7 +17,7 @@ export async function watchComplaints(
 }
 
 /** One row for each question, which holds if every run gave the expected answer. */
-export function describeAnswers(expected: Answers, runs: readonly Answers[]): readonly Row[] {
+export function describeAnswers(expected: Answers, runs: readonly Answers[]): readonly BoundedRow[] {
   return Object.entries(expected).map(([measured, text]) => {
     const found = runs.map((run) => run[measured]);
     const held = found.every((answer) => answer === text);

@@ -1,4 +1,5 @@
 import type { Comparison } from "./Comparison.ts";
+import { thinRing, twoHalves } from "./scenarios/absentMember.ts";
 import { ownCall } from "./scenarios/call.ts";
 import { fullSlots } from "./scenarios/fullSlots.ts";
 import { lostNode } from "./scenarios/lostNode.ts";
@@ -10,23 +11,24 @@ import { atRest, inboundFull, preferredOnly } from "./scenarios/restraint.ts";
 import { rollingRestart } from "./scenarios/rollingRestart.ts";
 
 /**
- * All comparisons, in the order in which their networks start. The one that needs the most processor time has the
- * machine first. Then come the longest, and then those in which a second matters, so that they are measured while no
- * other network starts.
+ * All comparisons, in the order in which their networks start. Those that need the most processor time have the machine
+ * first. Then come the longest, and the short ones run beside them.
  */
 export const comparisons: readonly Comparison[] = [
+  twoHalves,
+  thinRing,
+  onlyRelay,
+  fullSlots(3),
+  fullSlots(8),
   besideNeighbors,
   atRest,
   preferredOnly,
   inboundFull,
+  preferredByAddress,
   rollingRestart,
   lostNode,
-  fullSlots(3),
-  fullSlots(8),
-  preferredByAddress,
   outsideRestart,
   fourOwn,
-  onlyRelay,
   preferredKey,
   probe,
   ownCall,

@@ -3,6 +3,9 @@ import type { RoutedNetwork } from "./RoutedNetwork.ts";
 
 /** Actions and queries on several validators' Cores at once. */
 
+/** The kubelet starts Core's container first. An agent that follows this much later misses Core's first dials. */
+export const agentDelaySeconds = 2;
+
 /** Starts them half a second apart. In the same instant, two would dial each other, refuse both calls, and back off. */
 export async function startCores(
   network: RoutedNetwork,

@@ -1,6 +1,7 @@
-import { atMost, inSeconds, type Row } from "../Row.ts";
+import { inEachRun, inSeconds, type BoundedRow } from "../Row.ts";
 import type { ValidatorPod } from "../ValidatorPod.ts";
 import { findLongestGap, type Sample } from "../findLongestGap.ts";
+import { laterSeconds } from "./Comparison.ts";
 
 /** Three times the usual time between ledgers. */
 const longestGapSeconds = 15;
@@ -28,12 +29,21 @@ export async function withLedgerGap<Result>(
 
 type Runs = readonly { readonly gapSeconds: number }[];
 
-export function gapRow(measured: string, agents: Runs, alone: Runs): Row {
-  const gaps = agents.map(({ gapSeconds }) => gapSeconds);
+function isTolerable(agents: number, alone: number): boolean {
+  return agents <= (alone > longestGapSeconds ? alone + laterSeconds : longestGapSeconds);
+}
+
+/** A gap of Infinity did not end within `limit` seconds. */
+export function gapRow(measured: string, agents: Runs, alone: Runs, limit?: number): BoundedRow {
+  const ours = agents.map(({ gapSeconds }) => gapSeconds);
+  const theirs = alone.map(({ gapSeconds }) => gapSeconds);
   return {
     measured,
-    agents: inSeconds(gaps),
-    alone: inSeconds(alone.map(({ gapSeconds }) => gapSeconds)),
-    bound: atMost(gaps, longestGapSeconds, " s"),
+    agents: inSeconds(ours, limit),
+    alone: inSeconds(theirs, limit),
+    bound: {
+      text: `over ${longestGapSeconds} s only as Core alone`,
+      held: inEachRun(ours, theirs, isTolerable),
+    },
   };
 }

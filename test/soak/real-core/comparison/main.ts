@@ -1,5 +1,6 @@
 import { MachineLoad } from "../MachineLoad.ts";
 import { Progress } from "../Progress.ts";
+import { type Outcome, renderOutcomes } from "../Row.ts";
 import { ComparisonScheduler } from "./ComparisonScheduler.ts";
 import { comparisons } from "./comparisons.ts";
 import { Router } from "./Router.ts";
@@ -24,8 +25,17 @@ const scheduler = new ComparisonScheduler({
   signal,
 });
 
-const outcomes = await scheduler.play(comparisons.filter(({ name }) => names.includes(name)));
+/** Prints it at once, so that a run that is cut off loses no verdict. */
+async function report(outcome: Outcome): Promise<void> {
+  say(`${outcome.scenario} has ended:\n\n${renderOutcomes([outcome])}\n`);
+  await new Promise((resolve) => process.send?.(outcome, resolve));
+}
+
+await scheduler.play(
+  comparisons.filter(({ name }) => names.includes(name)),
+  report,
+);
 
 say(await load.describeWaiting());
 
-process.send?.(outcomes, () => process.exit(0));
+process.exit(0);

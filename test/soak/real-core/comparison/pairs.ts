@@ -23,8 +23,12 @@ async function see({ core, name }: ValidatorPod): Promise<Seen> {
   return { name, key: core.key, peers: [...inbound, ...outbound].map(({ id }) => id) };
 }
 
-async function missingPairs({ validators }: RoutedNetwork): Promise<readonly string[]> {
-  return findMissingPairs(await Promise.all(validators.map(see)));
+export function seeAll({ validators }: RoutedNetwork): Promise<readonly Seen[]> {
+  return Promise.all(validators.map(see));
+}
+
+async function missingPairs(network: RoutedNetwork): Promise<readonly string[]> {
+  return findMissingPairs(await seeAll(network));
 }
 
 export async function countPairs(network: RoutedNetwork): Promise<number> {

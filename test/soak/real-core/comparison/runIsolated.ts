@@ -38,7 +38,7 @@ export async function findObstacle(): Promise<string | undefined> {
 
 /**
  * Plays comparisons in new network, mount and process namespaces, which have no route to this machine or beyond. When
- * the signal aborts or this process dies, all their processes end. Resolves with no outcome if it was aborted.
+ * the signal aborts or this process dies, all their processes end. Resolves with the outcomes until then.
  */
 export async function runIsolated(order: Order, signal: AbortSignal): Promise<readonly Outcome[]> {
   const program = fileURLToPath(new URL("main.ts", import.meta.url));
@@ -47,14 +47,14 @@ export async function runIsolated(order: Order, signal: AbortSignal): Promise<re
     // A terminal's SIGINT would reach the Cores first, and they would count as crashed.
     detached: true,
   });
-  let outcomes: readonly Outcome[] | undefined;
-  child.once("message", (message) => (outcomes = message as readonly Outcome[]));
+  const outcomes: Outcome[] = [];
+  child.on("message", (message) => outcomes.push(message as Outcome));
   const end = (): void => void child.kill("SIGKILL");
   signal.addEventListener("abort", end);
   if (signal.aborted) end();
   await once(child, "close");
   signal.removeEventListener("abort", end);
-  if (signal.aborted) return [];
-  if (!outcomes) throw new Error(`the comparisons ended with ${child.exitCode ?? child.signalCode}`);
-  return outcomes;
+  if (!signal.aborted && outcomes.length < order.names.length)
+    throw new Error(`the comparisons ended with ${child.exitCode ?? child.signalCode}`);
+  return order.names.flatMap((name) => outcomes.filter(({ scenario }) => scenario === name));
 }

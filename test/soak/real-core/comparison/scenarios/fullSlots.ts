@@ -1,5 +1,8 @@
 import type { Comparison } from "../Comparison.ts";
-import { drops, fewestPublicPeers, slotsFill, startCores } from "../cores.ts";
+import { agentDelaySeconds, drops, fewestPublicPeers, nextLedger, slotsFill, startCores } from "../cores.ts";
+import { gapRow, withLedgerGap } from "../ledgerGaps.ts";
+import { paymentRow, Payments } from "../Payments.ts";
+import type { ValidatorPod } from "../../ValidatorPod.ts";
 import { countPairs, timeToConnect } from "../pairs.ts";
 import { atLeast, atMost, inSeconds } from "../../Row.ts";
 import { atClusterIp, type Population, type RoutedNetwork } from "../RoutedNetwork.ts";
@@ -7,13 +10,53 @@ import { atClusterIp, type Population, type RoutedNetwork } from "../RoutedNetwo
 /** Seconds. */
 const [coreDelay, connectedWithin, limit] = [100, 15, 30];
 
+interface Start {
+  /** From the start of Core until all pairs are connected. */
+  readonly seconds: number;
+  /** Connected pairs, 30 s after the start. */
+  readonly pairs: number;
+}
+
 interface Result {
-  /** Seconds until all pairs are connected: after the start of all three Cores, then after each restart. */
-  readonly times: readonly number[];
-  /** Connected pairs, 30 s after each of these starts. */
-  readonly pairs: readonly number[];
+  /** Of all three Cores, and then of each that restarts. */
+  readonly starts: readonly Start[];
+  /** Of the validator that keeps running. */
+  readonly gapSeconds: number;
+  readonly paymentRate: number;
   readonly publicPeers: number;
   readonly drops: readonly number[];
+}
+
+async function watchStart(network: RoutedNetwork): Promise<Start> {
+  const [seconds] = await Promise.all([timeToConnect(network, limit), network.pass(limit)]);
+  return { seconds, pairs: await countPairs(network) };
+}
+
+/** Public peers take the slots that the old pod had at the others. Nothing runs in the new pod yet. */
+async function replacePod(network: RoutedNetwork, validator: ValidatorPod, slots: number): Promise<void> {
+  await nextLedger(network);
+  await validator.delete();
+  await validator.schedule();
+  await slotsFill(
+    network,
+    slots,
+    network.validators.filter((other) => other !== validator),
+  );
+}
+
+async function startCoreFirst(network: RoutedNetwork, validator: ValidatorPod): Promise<Start> {
+  validator.startCore();
+  const started = network.pass(agentDelaySeconds).then(() => validator.startAgent());
+  const [start] = await Promise.all([watchStart(network), started]);
+  return start;
+}
+
+/** The delay lets every backoff grow, those of the agents and those of the other Cores. */
+async function startAgentFirst(network: RoutedNetwork, validator: ValidatorPod): Promise<Start> {
+  validator.startAgent();
+  await network.pass(coreDelay);
+  validator.startCore();
+  return watchStart(network);
 }
 
 /** Core alone has its siblings in KNOWN_PEERS. With agents it knows only public peers. */
@@ -22,54 +65,52 @@ async function play(network: RoutedNetwork, slots: number, agents: Population["a
     count: 3,
     agents,
     publicPeers: slots + 2,
+    relays: 3,
     configure: (siblings) => ({ outboundSlots: slots, knownPeers: agents ? [] : siblings.map(atClusterIp) }),
   });
-  await network.startCaller();
-  const { validators } = network;
-  const [times, pairs]: [number[], number[]] = [[], []];
-  for (const starting of [validators, ...validators.map((validator) => [validator])]) {
-    for (const validator of starting) {
-      if (starting !== validators) {
-        await validator.delete();
-        await validator.schedule();
-      }
-      validator.startAgent();
-    }
-    await network.pass(coreDelay);
-    await slotsFill(
-      network,
-      slots,
-      validators.filter((validator) => !starting.includes(validator)),
-    );
-    await startCores(network, starting);
-    const [time] = await Promise.all([timeToConnect(network, limit), network.pass(limit)]);
-    times.push(time);
-    pairs.push(await countPairs(network));
-  }
-  await slotsFill(network, slots);
-  return { times, pairs, publicPeers: await fewestPublicPeers(network), drops: await drops(network) };
+  const caller = await network.startCaller();
+  const [steady, early, late] = network.validators;
+  if (!steady || !early || !late) throw new Error("there are no three validators");
+  for (const validator of network.validators) validator.startAgent();
+  await startCores(network);
+  const starts = [await watchStart(network)];
+  const payments = await Payments.start(network, [caller.core, ...network.relays], steady.core);
+  return withLedgerGap([steady], async () => {
+    await replacePod(network, early, slots);
+    starts.push(await startCoreFirst(network, early));
+    await replacePod(network, late, slots);
+    starts.push(await startAgentFirst(network, late));
+    await slotsFill(network, slots);
+    return {
+      starts,
+      paymentRate: await payments.rate(),
+      publicPeers: await fewestPublicPeers(network),
+      drops: await drops(network),
+    };
+  });
 }
 
 const slowest = (results: readonly Result[]): readonly number[] =>
-  results.map(({ times }) => Math.max(...times));
+  results.map(({ starts }) => Math.max(...starts.map(({ seconds }) => seconds)));
 
 const fewestPairs = (results: readonly Result[]): readonly number[] =>
-  results.map(({ pairs }) => Math.min(...pairs));
+  results.map(({ starts }) => Math.min(...starts.map(({ pairs }) => pairs)));
 
 const kept = (results: readonly Result[]): readonly number[] => results.map(({ publicPeers }) => publicPeers);
 
 export function fullSlots(slots: number): Comparison {
   return {
     name: `full-slots-${slots}`,
-    title: `public peers fill ${slots} outbound slots; three validators restart in turn, each Core ${coreDelay} s after its agent`,
+    title: `public peers fill ${slots} outbound slots and bring payments; one Core restarts before its agent, one ${coreDelay} s after`,
     play: async (repeat) => {
       const [agents, alone] = await Promise.all([
-        repeat("agents", (network) => play(network, slots, "auto")),
-        repeat("alone", (network) => play(network, slots, undefined)),
+        repeat("agents", (network) => play(network, slots, "auto"), 6),
+        repeat("alone", (network) => play(network, slots, undefined), 6),
       ]);
+      const mostDrops = agents.map((run) => Math.max(...run.drops));
       return [
         {
-          measured: "3 of 3 pairs after the slowest of four starts",
+          measured: "3 of 3 pairs after the slowest of three starts",
           agents: inSeconds(slowest(agents), limit),
           alone: inSeconds(slowest(alone), limit),
           bound: atMost(slowest(agents), connectedWithin, " s"),
@@ -88,8 +129,12 @@ export function fullSlots(slots: number): Comparison {
         },
         {
           measured: "most drops by one Core",
-          agents: agents.map((run) => Math.max(...run.drops)).join(", "),
+          agents: mostDrops.join(", "),
+          // One for each connection that a validator needs: two at each of its starts, and one at a sibling's restart.
+          bound: atMost(mostDrops, 5),
         },
+        gapRow("longest gap between ledgers", agents, alone),
+        paymentRow("payments a second", agents, alone),
       ];
     },
   };

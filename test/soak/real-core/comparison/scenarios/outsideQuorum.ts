@@ -1,9 +1,9 @@
 import { makeCoreIdentity } from "../../../../../testkit/core/real/coreConfiguration.ts";
-import type { Comparison } from "../Comparison.ts";
-import { nextLedger, startCores } from "../cores.ts";
+import { type Comparison, laterSeconds } from "../Comparison.ts";
+import { agentDelaySeconds, nextLedger, startCores } from "../cores.ts";
 import { gapRow, withLedgerGap } from "../ledgerGaps.ts";
 import type { Outsider } from "../Outsider.ts";
-import { inEachRun, inSeconds, type Row } from "../../Row.ts";
+import { inEachRun, inSeconds, type BoundedRow } from "../../Row.ts";
 import type { ValidatorPod } from "../../ValidatorPod.ts";
 import { atClusterIp, type Population, type RoutedNetwork } from "../RoutedNetwork.ts";
 import type { RealCore } from "../../../../../testkit/core/real/RealCore.ts";
@@ -12,9 +12,6 @@ import type { RealCore } from "../../../../../testkit/core/real/RealCore.ts";
  * Scenarios in which Core must dial for itself: its quorum set needs a validator outside the cluster, which is in
  * KNOWN_PEERS and never calls. All Cores have the default limits.
  */
-
-/** OverlayManagerImpl::tick, v27.1.0. */
-const tickSeconds = 3;
 
 const limitSeconds = 30;
 
@@ -39,13 +36,16 @@ interface Result {
   readonly gapSeconds: number;
 }
 
+/** Which container of a restarted pod starts first. */
+type First = "agent" | "core";
+
 interface Neighborhood {
   readonly count: number;
   readonly agents: Population["agents"];
   /** The outsider has a private address, which Core tells nobody. */
   readonly isPrivate?: boolean;
-  /** How much later than Core alone it may reach the outsider; by default a tick. With Infinity, the figures only inform. */
-  readonly laterSeconds?: number;
+  /** By default, the agent. */
+  readonly first?: First;
 }
 
 interface QuorumPair {
@@ -110,26 +110,33 @@ async function timeToQuorum(
   return { seconds };
 }
 
+async function giveAgentHeadStart(network: RoutedNetwork, validator: ValidatorPod): Promise<void> {
+  const startedAt = performance.now();
+  validator.startAgent();
+  await network.pass(headStartSeconds);
+  // On a busy machine, an agent needs longer than that to start.
+  if (validator.hasAgent)
+    await network.until(
+      "its agent has the peers",
+      async () => validator.log.about("peers.source", startedAt).length > 0,
+    );
+}
+
 /** The pod stops just after a ledger. The time counts from the start of its Core. */
-async function restartValidator(network: RoutedNetwork, pair: QuorumPair): Promise<Result> {
+async function restartValidator(network: RoutedNetwork, pair: QuorumPair, first: First): Promise<Result> {
   const { validator } = pair;
   await nextLedger(network);
   return withLedgerGap(network.validators, async () => {
     await validator.delete();
     await validator.scheduleUnreported();
-    const startedAt = performance.now();
-    validator.startAgent();
-    await network.pass(headStartSeconds);
-    // On a busy machine, an agent needs longer than that to start.
-    if (validator.hasAgent)
-      await network.until(
-        "its agent has the peers",
-        async () => validator.log.about("peers.source", startedAt).length > 0,
-      );
+    // Core is down equally long in both orders, so that their gaps compare.
+    await (first === "agent" ? giveAgentHeadStart(network, validator) : network.pass(headStartSeconds));
     validator.startCore();
     network.note(`the Core of ${validator.name} starts`);
     const reported = network.pass(reportSeconds).then(() => validator.report());
-    const [result] = await Promise.all([timeToQuorum(network, pair), reported]);
+    const started =
+      first === "core" ? network.pass(agentDelaySeconds).then(() => validator.startAgent()) : undefined;
+    const [result] = await Promise.all([timeToQuorum(network, pair), reported, started]);
     return result;
   });
 }
@@ -138,13 +145,17 @@ async function restartValidator(network: RoutedNetwork, pair: QuorumPair): Promi
  * The worse of two restarts. In the first, Core dials the validators that have called it, and from then on picks among
  * them as it does among KNOWN_PEERS (Peer::updatePeerRecordAfterEcho, v27.1.0).
  */
-async function restartValidatorTwice(network: RoutedNetwork, pair: QuorumPair): Promise<Result> {
-  const first = await restartValidator(network, pair);
-  if (first.seconds === Infinity) return first;
-  const second = await restartValidator(network, pair);
+async function restartValidatorTwice(
+  network: RoutedNetwork,
+  pair: QuorumPair,
+  first: First = "agent",
+): Promise<Result> {
+  const once = await restartValidator(network, pair, first);
+  if (once.seconds === Infinity) return once;
+  const again = await restartValidator(network, pair, first);
   return {
-    seconds: Math.max(first.seconds, second.seconds),
-    gapSeconds: Math.max(first.gapSeconds, second.gapSeconds),
+    seconds: Math.max(once.seconds, again.seconds),
+    gapSeconds: Math.max(once.gapSeconds, again.gapSeconds),
   };
 }
 
@@ -162,12 +173,7 @@ async function restartOutsider(network: RoutedNetwork, pair: QuorumPair): Promis
   });
 }
 
-function compare(
-  where: string,
-  agents: readonly Result[],
-  alone: readonly Result[],
-  laterSeconds = tickSeconds,
-): readonly Row[] {
+function compare(where: string, agents: readonly Result[], alone: readonly Result[]): readonly BoundedRow[] {
   const [ours = [], theirs = []] = [agents, alone].map((side) => side.map(({ seconds }) => seconds));
   const held = inEachRun(ours, theirs, (own, cores) => own <= cores + laterSeconds);
   return [
@@ -181,33 +187,25 @@ function compare(
   ];
 }
 
-const neighborhoods: readonly Neighborhood[] = [
-  { count: 3, agents: "auto" },
-  { count: 3, agents: "dead" },
-  { count: 8, agents: "auto" },
-  { count: 8, agents: "dead" },
-];
-
 /** Core alone plays without neighbors: it could not learn of them, because Cores don't share private addresses. */
 function withNeighbors(
-  restart: (network: RoutedNetwork, pair: QuorumPair) => Promise<Result>,
-  further: readonly Neighborhood[],
+  restart: (network: RoutedNetwork, pair: QuorumPair, first?: First) => Promise<Result>,
+  neighborhoods: readonly Neighborhood[],
 ): Comparison["play"] {
   return async (repeat) => {
     const play = (side: string, neighborhood: Neighborhood): Promise<readonly Result[]> =>
       repeat(
         side,
-        async (network) => restart(network, await startBesideNeighbors(network, neighborhood)),
+        async (network) =>
+          restart(network, await startBesideNeighbors(network, neighborhood), neighborhood.first),
         1 + Math.floor(neighborhood.count / 3),
       );
     const alone = play("alone", { count: 0, agents: undefined });
-    const rows = [...neighborhoods, ...further].map(async (neighborhood) => {
-      const { agents, count, isPrivate = false, laterSeconds } = neighborhood;
-      const side = `${agents}-${count}${isPrivate ? "-private" : ""}`;
-      const sides = await Promise.all([play(side, neighborhood), alone]);
-      const where = `, ${count} neighbors, dropPeers ${agents}${isPrivate ? ", private address" : ""}`;
-      const compared = compare(where, ...sides, laterSeconds);
-      return laterSeconds === Infinity ? compared.map(({ bound: _bound, ...figures }) => figures) : compared;
+    const rows = neighborhoods.map(async (neighborhood) => {
+      const { agents, count, first, isPrivate } = neighborhood;
+      const traits = [...(isPrivate ? ["private"] : []), ...(first ? [`${first}-first`] : [])];
+      const sides = await Promise.all([play([agents, count, ...traits].join("-"), neighborhood), alone]);
+      return compare([`, ${count} neighbors`, `dropPeers ${agents}`, ...traits].join(", "), ...sides);
     });
     return (await Promise.all(rows)).flat();
   };
@@ -218,37 +216,51 @@ export const besideNeighbors: Comparison = {
   title:
     "a validator with an outside quorum restarts twice beside 3 or 8 validators of another namespace and quorum",
   play: withNeighbors(restartValidatorTwice, [
-    // Core itself has to dial a private address. Its second tick is exactly one tick later, give or take its start.
-    { count: 3, agents: "dead", isPrivate: true, laterSeconds: tickSeconds + 1 },
-    // A known limit: each tick picks among all nine addresses.
-    { count: 8, agents: "dead", isPrivate: true, laterSeconds: Infinity },
+    { count: 3, agents: "auto" },
+    { count: 3, agents: "dead" },
+    { count: 8, agents: "auto" },
+    { count: 8, agents: "dead" },
+    { count: 3, agents: "dead", first: "core" },
+    { count: 8, agents: "auto", first: "core" },
+    // Core itself has to pick a private address from all that it remembers.
+    { count: 3, agents: "dead", isPrivate: true },
+    { count: 8, agents: "dead", isPrivate: true },
   ]),
 };
 
 export const outsideRestart: Comparison = {
   name: "outside-restart",
   title: "beside the same neighbors, the outside validator restarts instead",
-  play: withNeighbors(restartOutsider, [{ count: 8, agents: "dead", isPrivate: true }]),
+  play: withNeighbors(restartOutsider, [
+    { count: 3, agents: "dead" },
+    { count: 8, agents: "auto" },
+    { count: 8, agents: "dead", isPrivate: true },
+  ]),
 };
 
-async function restartOneOfFour(network: RoutedNetwork, agents: Population["agents"]): Promise<Result> {
+async function restartOneOfFour(
+  network: RoutedNetwork,
+  agents: Population["agents"],
+  first?: First,
+): Promise<Result> {
   const pair = await prepare(network, 4, agents);
   pair.outsider.start();
   for (const validator of network.validators) validator.startAgent();
   await startCores(network);
   await nextLedger(network);
   await network.pass(settleSeconds);
-  return restartValidatorTwice(network, pair);
+  return restartValidatorTwice(network, pair, first);
 }
 
 export const fourOwn: Comparison = {
   name: "four-own",
   title: "one of four validators restarts twice, whose quorum is three of them and an outside validator",
   play: async (repeat) => {
-    const sides = await Promise.all([
+    const [agents, coreFirst, alone] = await Promise.all([
       repeat("agents", (network) => restartOneOfFour(network, "auto")),
+      repeat("core-first", (network) => restartOneOfFour(network, "auto", "core")),
       repeat("alone", (network) => restartOneOfFour(network, undefined)),
     ]);
-    return compare("", ...sides);
+    return [...compare("", agents, alone), ...compare(", core-first", coreFirst, alone)];
   },
 };

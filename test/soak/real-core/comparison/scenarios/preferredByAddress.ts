@@ -2,11 +2,13 @@ import { makeCoreIdentity } from "../../../../../testkit/core/real/coreConfigura
 import type { Comparison } from "../Comparison.ts";
 import { drops, nextLedger, slotsFill, startCores } from "../cores.ts";
 import { longestGap, timeToConnect } from "../pairs.ts";
-import { atMost, inSeconds, type Row } from "../../Row.ts";
+import { atMost, inSeconds, type BoundedRow } from "../../Row.ts";
 import { atClusterIp, type Population, type RoutedNetwork } from "../RoutedNetwork.ts";
 
-/** Seconds. */
-const [outOfSyncFor, longestAllowed] = [240, 15];
+const outOfSyncSeconds = 240;
+
+/** Until an agent replaces a connection that Core has dropped at random. Core never drops one that it prefers. */
+const reconnectSeconds = 15;
 
 const slots = 3;
 
@@ -42,19 +44,19 @@ async function play(network: RoutedNetwork, { keys, ...side }: Side): Promise<Re
   });
   const { validators } = network;
   await network.startCaller();
-  const stopOutsider = await network.startCaller(outsider);
+  const voter = await network.startCaller(outsider);
   for (const validator of validators) validator.startAgent();
   await network.pass(10);
   await startCores(network);
   await timeToConnect(network, 60);
   await slotsFill(network, slots);
   await nextLedger(network);
-  await stopOutsider();
+  await voter.stop();
   await network.until("all are out of sync", async () => {
     const all = await Promise.all(validators.map(({ core }) => core.info()));
     return all.every(({ state }) => state !== "Synced!");
   });
-  const gap = await longestGap(network, outOfSyncFor);
+  const gap = await longestGap(network, outOfSyncSeconds);
   const random = await Promise.all(
     validators.map(({ core }) => core.logged(/Dropping peer .*random disconnect/)),
   );
@@ -72,15 +74,15 @@ export const preferredByAddress: Comparison = {
       repeat("keys", (network) => play(network, { agents: "never", keys: true })),
       repeat("alone", (network) => play(network, { agents: undefined })),
     ]);
-    const row = (measured: string, results: readonly Result[]): Row => {
+    const row = (measured: string, results: readonly Result[], mostSeconds: number): BoundedRow => {
       const gaps = results.map(({ gap }) => gap);
-      const bound = atMost(gaps, longestAllowed, " s");
+      const bound = atMost(gaps, mostSeconds, " s");
       return { measured, agents: inSeconds(gaps), alone: inSeconds(alone.map(({ gap }) => gap)), bound };
     };
     return [
-      row("longest that a pair is missing", unknown),
-      row("the same if they advertise those addresses", advertised),
-      row("the same with PREFERRED_PEER_KEYS and no drops", byKeys),
+      row("longest that a pair is missing", unknown, reconnectSeconds),
+      row("the same if they advertise those addresses", advertised, 0),
+      row("the same with PREFERRED_PEER_KEYS and no drops", byKeys, 0),
     ];
   },
 };

@@ -2,51 +2,64 @@ import { makeCoreIdentity } from "../../../../../testkit/core/real/coreConfigura
 import type { Comparison } from "../Comparison.ts";
 import { nextLedger, slotsFill } from "../cores.ts";
 import { gapRow, withLedgerGap } from "../ledgerGaps.ts";
-import { timeToConnect } from "../pairs.ts";
-import { inSeconds, type Row } from "../../Row.ts";
+import { countPairs } from "../pairs.ts";
+import { paymentRow, Payments } from "../Payments.ts";
+import { atMost, type BoundedRow } from "../../Row.ts";
 import { atClusterIp, type Population, idle, type RoutedNetwork } from "../RoutedNetwork.ts";
 import type { RealCore } from "../../../../../testkit/core/real/RealCore.ts";
 
 /**
- * Scenarios in which it matters which peer an agent drops. A validator's three outbound slots hold two idle watchers,
- * and the relay that is its only path to the outside validator that it needs. Then a sibling starts.
+ * Scenarios in which it matters which peer an agent drops. A validator's three outbound slots hold two watchers, and the
+ * relay that is its only path to the outside validator that it needs. Then a sibling starts.
  */
 
 const slots = 3;
 
-const connectSeconds = 45;
+/** From the sibling's start: enough for a drop, its undo, another drop, and a gap after that. */
+const watchSeconds = 60;
 
-/** How long the ledgers are watched after the sibling has connected. */
-const watchSeconds = 30;
+const echoRoundTripMs = 150;
 
 interface Side extends Pick<Population, "agents"> {
   /** If not, only a drop connects the two. Otherwise even its Core calls back within 3 s of a refused dial. */
-  readonly siblingCanCall: boolean;
+  readonly siblingCanCall?: boolean;
+  /** The watchers bring payments, and so more new messages than the relay. Otherwise they are idle. */
+  readonly pays?: boolean;
+  /** Distant watchers that call the validator, and repeat its messages. */
+  readonly echoes?: number;
+  /** The peer that connects last is a watcher in PREFERRED_PEER_KEYS. Otherwise it is the relay. */
+  readonly prefers?: boolean;
 }
 
-/** The peer that connects last. A preferred one is an idle watcher in PREFERRED_PEER_KEYS. */
-type Youngest = "relay" | "preferred";
+/** Who is connected at the end. */
+type Connected = Readonly<Record<"sibling" | "relay" | "preferred", boolean>>;
 
-interface Result {
-  /** From the sibling's start until the two are connected. */
-  readonly seconds: number;
+interface Result extends Connected {
   readonly gapSeconds: number;
   readonly drops: number;
-  /** Whether the youngest peer is connected at the end. */
-  readonly kept: boolean;
+  readonly paymentRate: number;
+}
+
+async function dialInTurn(network: RoutedNetwork, core: RealCore, peers: readonly RealCore[]): Promise<void> {
+  for (const peer of peers) {
+    await network.until(
+      "Core and its next peer answer",
+      async () => (await core.info()).ledger > 0 && (await peer.info()).ledger > 0,
+    );
+    await core.dial(peer.address);
+    // Core gives a connection's age in whole seconds.
+    await network.pass(2);
+  }
 }
 
 /** Core alone has its sibling in KNOWN_PEERS. */
-async function play(
-  network: RoutedNetwork,
-  youngest: Youngest,
-  { agents, siblingCanCall }: Side,
-): Promise<Result> {
+async function play(network: RoutedNetwork, side: Side): Promise<Result> {
+  const { agents, echoes = 0, pays = false, prefers = false, siblingCanCall = false } = side;
   const outside = makeCoreIdentity("outsider");
-  const relay = await network.startPublicPeer("relay", { quorum: [outside] });
-  const first = await network.startPublicPeer("idle1", idle);
-  const second = await network.startPublicPeer("idle2", idle);
-  const byAge: readonly RealCore[] = youngest === "relay" ? [first, second, relay] : [relay, first, second];
+  const following = { quorum: [outside] };
+  const relay = await network.startPublicPeer("relay", following);
+  const first = await network.startPublicPeer("watcher1", pays ? following : idle);
+  const second = await network.startPublicPeer("watcher2", pays ? following : idle);
   const outsider = await network.addOutsider(outside, { relay });
   await network.populate({
     count: 2,
@@ -56,7 +69,7 @@ async function play(
       thresholdPercent: 50,
       outboundSlots: slots,
       knownPeers: agents ? [] : siblings.map(atClusterIp),
-      ...(youngest === "preferred" && { preferredKeys: [second.key] }),
+      ...(prefers && { preferredKeys: [second.key] }),
     }),
   });
   const [validator, sibling] = network.validators;
@@ -64,72 +77,92 @@ async function play(
   const { core } = validator;
   await sibling.delete();
   validator.start();
-  for (const peer of byAge) {
-    await network.until(
-      "Core and its next peer answer",
-      async () => (await core.info()).ledger > 0 && (await peer.info()).ledger > 0,
-    );
-    await core.dial(peer.address);
-    // Core gives a connection's age in whole seconds.
-    await network.pass(2);
-  }
+  await dialInTurn(network, core, prefers ? [relay, first, second] : [first, second, relay]);
   await slotsFill(network, slots, [validator]);
+  for (let echo = 1; echo <= echoes; echo += 1)
+    await network.startDistantCaller(`echo${echo}`, following, core, echoRoundTripMs);
   outsider.start();
   await nextLedger(network, [validator]);
+  const payments = pays ? await Payments.start(network, [first, second], outsider.core) : undefined;
   await network.pass(10);
   await nextLedger(network, [validator]);
   return withLedgerGap([validator], async () => {
     await sibling.schedule();
     if (!siblingCanCall) await network.forbidCalls(sibling);
     sibling.start();
-    const seconds = await timeToConnect(network, connectSeconds);
+    network.note("the sibling starts");
     await network.pass(watchSeconds);
     return {
-      seconds,
+      sibling: (await countPairs(network)) === 1,
+      relay: await core.hasPeer(relay),
+      preferred: prefers && (await core.hasPeer(second)),
       drops: await core.drops(),
-      kept: await core.hasPeer(youngest === "relay" ? relay : second),
+      paymentRate: (await payments?.rate()) ?? 0,
     };
   });
 }
 
-const kept = (runs: readonly Result[]): string => runs.map((run) => (run.kept ? "yes" : "no")).join(", ");
+type Runs = readonly Result[];
 
-const times = (runs: readonly Result[]): string =>
-  inSeconds(
-    runs.map(({ seconds }) => seconds),
-    connectSeconds,
-  );
-
-function compare(youngest: Youngest): Comparison["play"] {
-  return async (repeat) => {
-    const [calling, called, alone] = await Promise.all([
-      repeat("agents", (network) => play(network, youngest, { agents: "auto", siblingCanCall: true })),
-      repeat("no-calls", (network) => play(network, youngest, { agents: "auto", siblingCanCall: false })),
-      repeat("alone", (network) => play(network, youngest, { agents: undefined, siblingCanCall: true })),
-    ]);
-    const rows = (where: string, agents: readonly Result[]): readonly Row[] => [
-      gapRow(`longest gap between ledgers${where}`, agents, alone),
-      {
-        measured: `the ${youngest} peer is connected at the end${where}`,
-        agents: kept(agents),
-        alone: kept(alone),
-        ...(youngest === "preferred" && { bound: { text: "yes", held: agents.every((run) => run.kept) } }),
-      },
-      { measured: `connected to the sibling${where}`, agents: times(agents), alone: times(alone) },
-      { measured: `drops${where}`, agents: agents.map(({ drops }) => drops).join(", ") },
-    ];
-    return [...rows("", calling), ...rows(", if the sibling can't call", called)];
+function connectedRow(peer: keyof Connected, where: string, agents: Runs, alone: Runs): BoundedRow {
+  const describe = (runs: Runs): string => runs.map((run) => (run[peer] ? "yes" : "no")).join(", ");
+  return {
+    measured: `${where}: ${peer} connected after ${watchSeconds} s`,
+    agents: describe(agents),
+    alone: describe(alone),
+    bound: { text: "yes", held: agents.every((run) => run[peer]) },
   };
+}
+
+function compare(where: string, agents: Runs, alone: Runs, mostDrops: number): readonly BoundedRow[] {
+  const drops = agents.map((run) => run.drops);
+  return [
+    connectedRow("sibling", where, agents, alone),
+    connectedRow("relay", where, agents, alone),
+    gapRow(`${where}: longest gap between ledgers`, agents, alone),
+    { measured: `${where}: drops`, agents: drops.join(", "), bound: atMost(drops, mostDrops) },
+  ];
 }
 
 export const onlyRelay: Comparison = {
   name: "only-relay",
-  title: "three slots hold two idle watchers and, youngest, the only path to the quorum; a sibling starts",
-  play: compare("relay"),
+  title:
+    "three slots hold two watchers, busy or idle, and the only path to the quorum; a sibling starts that can't call",
+  play: async (repeat) => {
+    // Core alone drops nobody, so one setup stands for all three.
+    const [echoed, busy, quiet, alone] = await Promise.all([
+      repeat("echoes", (network) => play(network, { agents: "auto", pays: true, echoes: 3 }), 4),
+      repeat("payments", (network) => play(network, { agents: "auto", pays: true }), 3),
+      repeat("idle", (network) => play(network, { agents: "auto" })),
+      repeat("alone", (network) => play(network, { agents: undefined, pays: true }), 3),
+    ]);
+    // Three drops: the relay, the sibling to undo that, and a watcher.
+    const withPayments = (where: string, agents: Runs): readonly BoundedRow[] => [
+      ...compare(where, agents, alone, 3),
+      paymentRow(`${where}: payments a second`, agents, alone),
+    ];
+    return [
+      ...withPayments("busy, with echoes", echoed),
+      ...withPayments("busy", busy),
+      ...compare("idle", quiet, alone, 1),
+    ];
+  },
 };
 
 export const preferredKey: Comparison = {
   name: "preferred-key",
-  title: "the same, but the youngest is an idle watcher in PREFERRED_PEER_KEYS",
-  play: compare("preferred"),
+  title: "as only-relay, but the youngest peer is an idle watcher in PREFERRED_PEER_KEYS",
+  play: async (repeat) => {
+    const [calling, called, alone] = await Promise.all([
+      repeat("agents", (network) => play(network, { agents: "auto", prefers: true, siblingCanCall: true })),
+      repeat("no-calls", (network) => play(network, { agents: "auto", prefers: true })),
+      repeat("alone", (network) => play(network, { agents: undefined, prefers: true, siblingCanCall: true })),
+    ]);
+    // Three drops: the preferred peer, the sibling if Core evicts the relay for that peer, and the other watcher.
+    const rows = (where: string, agents: Runs): readonly BoundedRow[] => [
+      connectedRow("preferred", where, agents, alone),
+      ...compare(where, agents, alone, 3),
+    ];
+    return [...rows("the sibling can call", calling), ...rows("it can't", called)];
+  },
 };

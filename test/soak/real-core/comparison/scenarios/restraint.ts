@@ -1,7 +1,7 @@
 import type { Comparison } from "../Comparison.ts";
 import { drops, fewestPublicPeers, slotsFill } from "../cores.ts";
 import { countPairs, timeToConnect } from "../pairs.ts";
-import { atLeast, atMost, inSeconds, type Row } from "../../Row.ts";
+import { atLeast, atMost, inSeconds, type BoundedRow } from "../../Row.ts";
 import type { ValidatorPod } from "../../ValidatorPod.ts";
 import { atClusterIp, type CoreSettings, type Population, type RoutedNetwork } from "../RoutedNetwork.ts";
 
@@ -9,6 +9,8 @@ import { atClusterIp, type CoreSettings, type Population, type RoutedNetwork } f
 
 /** Seconds. */
 const [tenMinutes, limit] = [600, 30];
+
+const connectSeconds = 15;
 
 const slots = 3;
 
@@ -57,15 +59,15 @@ export const atRest: Comparison = {
       repeat("alone", (network) => rest(network, undefined)),
     ]);
     const [dropped, pairs] = [agents.map((run) => run.atRest), agents.map((run) => run.pairs)];
+    const times = agents.map(({ time }) => time);
+    const before = agents.map((run) => run.before);
     return [
       {
         measured: "3 of 3 pairs, from the agents' start",
-        agents: inSeconds(
-          agents.map(({ time }) => time),
-          limit,
-        ),
+        agents: inSeconds(times, limit),
+        bound: atMost(times, connectSeconds, " s"),
       },
-      { measured: "drops until then, by all three", agents: agents.map(({ before }) => before).join(", ") },
+      { measured: "drops until then, by all three", agents: before.join(", "), bound: atMost(before, 3) },
       { measured: "drops in ten minutes after that", agents: dropped.join(", "), bound: atMost(dropped, 0) },
       {
         measured: "pairs at the end",
@@ -83,10 +85,10 @@ async function explanations(validator: ValidatorPod): Promise<readonly string[]>
   return peers.filter(({ state }) => state !== "connected").map(({ detail = "" }) => detail);
 }
 
-async function refuse(network: RoutedNetwork, agents: Population["agents"], settings: Settings) {
-  await startFull(network, agents, settings);
+async function refuse(network: RoutedNetwork, settings: Settings) {
+  await startFull(network, "auto", settings);
   await network.pass(tenMinutes);
-  const said = agents ? (await Promise.all(network.validators.map(explanations))).flat() : [];
+  const said = (await Promise.all(network.validators.map(explanations))).flat();
   for (const line of new Set(said)) network.note(`an agent says: ${line}`);
   const [pairs, publicPeers] = [await countPairs(network), await fewestPublicPeers(network)];
   return { drops: await drops(network), pairs, publicPeers, said };
@@ -94,37 +96,33 @@ async function refuse(network: RoutedNetwork, agents: Population["agents"], sett
 
 /** A scenario in which this setting of Core keeps validators apart, whatever their agents drop. */
 function keptApartBy(name: string, title: string, setting: string, settings: Settings): Comparison {
-  const play = async (network: RoutedNetwork, agents: Population["agents"]) => {
-    const { said, ...result } = await refuse(network, agents, settings);
+  const play = async (network: RoutedNetwork) => {
+    const { said, ...result } = await refuse(network, settings);
     return { ...result, refused: said.length, named: said.filter((line) => line.includes(setting)).length };
   };
   return {
     name,
     title,
-    play: async (repeat): Promise<readonly Row[]> => {
-      const [agents, alone] = await Promise.all([
-        repeat("agents", (network) => play(network, "auto")),
-        repeat("alone", (network) => play(network, undefined)),
-      ]);
+    play: async (repeat): Promise<readonly BoundedRow[]> => {
+      const agents = await repeat("agents", play);
       const most = agents.map((run) => Math.max(...run.drops));
-      const both = (field: "pairs" | "publicPeers"): Pick<Row, "agents" | "alone"> => ({
-        agents: agents.map((run) => run[field]).join(", "),
-        alone: alone.map((run) => run[field]).join(", "),
-      });
+      const kept = agents.map((run) => run.publicPeers);
       return [
         {
           measured: "most drops by one Core in ten minutes",
           agents: most.join(", "),
           bound: atMost(most, 2),
         },
-        { measured: "drops by all three", agents: agents.map((run) => sum(run.drops)).join(", ") },
         {
           measured: `findings that name ${setting}`,
           agents: agents.map(({ named, refused }) => `${named} of ${refused}`).join(", "),
           bound: { text: "all", held: agents.every(({ named, refused }) => named > 0 && named === refused) },
         },
-        { measured: "pairs at the end", ...both("pairs") },
-        { measured: "fewest outbound public peers at the end", ...both("publicPeers") },
+        {
+          measured: "fewest outbound public peers at the end",
+          agents: kept.join(", "),
+          bound: atLeast(kept, slots),
+        },
       ];
     },
   };

@@ -1,7 +1,7 @@
 import type { Comparison } from "../Comparison.ts";
 import { ledgers, nextLedger, startCores } from "../cores.ts";
 import { timeToConnect } from "../pairs.ts";
-import { inEachRun, inSeconds, type Row } from "../../Row.ts";
+import { inEachRun, inSeconds, type BoundedRow } from "../../Row.ts";
 import type { ValidatorPod } from "../../ValidatorPod.ts";
 import { atClusterIp, type RoutedNetwork, type StableAddresses } from "../RoutedNetwork.ts";
 
@@ -64,9 +64,9 @@ function ranked(runs: Runs, rank: number): readonly number[] {
 const missed = (runs: Runs): readonly number[] =>
   runs.map((run) => run.reduce((sum, each) => sum + each.missed, 0));
 
-function compare(against: string, agents: Runs, alone: Runs): readonly Row[] {
+function compare(against: string, agents: Runs, alone: Runs): readonly BoundedRow[] {
   const noMore = (ours: number, theirs: number): boolean => ours <= theirs;
-  const time = (which: string, rank: number): Row => ({
+  const time = (which: string, rank: number): BoundedRow => ({
     measured: `all four peers, ${which} of five, against ${against}`,
     agents: inSeconds(ranked(agents, rank), limit),
     alone: inSeconds(ranked(alone, rank), limit),

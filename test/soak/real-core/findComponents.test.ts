@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
-import { findComponents } from "./NetworkView.ts";
+import { findComponents } from "./findComponents.ts";
 
 const node = (address: string, ...connected: string[]) => ({ address, connected });
 
