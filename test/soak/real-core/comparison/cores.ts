@@ -17,6 +17,19 @@ export async function startCores(
   }
 }
 
+/** Waits until the validator's agent, if it has one, knows its peers. On a busy machine, that takes many seconds. */
+export async function agentIsUp(
+  network: RoutedNetwork,
+  validator: ValidatorPod,
+  since?: number,
+): Promise<void> {
+  if (!validator.hasAgent) return;
+  await network.until(
+    `the agent of ${validator.name} has the peers`,
+    async () => validator.log.about("peers.source", since).length > 0,
+  );
+}
+
 export async function slotsFill(
   network: RoutedNetwork,
   slots: number,

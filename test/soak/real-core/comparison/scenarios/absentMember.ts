@@ -2,7 +2,7 @@ import { namespaces } from "../../MemoryCluster.ts";
 import { atLeast, atMost, inSeconds, type BoundedRow } from "../../Row.ts";
 import type { Comparison } from "../Comparison.ts";
 import { largestComponent, rankLosses } from "../components.ts";
-import { ledgers, nextLedger } from "../cores.ts";
+import { agentIsUp, ledgers, nextLedger } from "../cores.ts";
 import { gapRow, withLedgerGap } from "../ledgerGaps.ts";
 import { countPairs, seeAll } from "../pairs.ts";
 import { atClusterIp, type Population, type RoutedNetwork } from "../RoutedNetwork.ts";
@@ -49,6 +49,7 @@ async function startApart(network: RoutedNetwork, agents: Population["agents"], 
       validator.start();
       await network.pass(0.5);
     }
+    for (const validator of validators) await agentIsUp(network, validator);
     await network.pass(partitionSeconds);
     if (largestComponent(await seeAll(network)) > half) throw new Error("the partition does not hold");
   });
@@ -99,10 +100,10 @@ export const twoHalves: Comparison = {
   title: `ten validators in two namespaces can't reach each other for ${partitionSeconds} s; an eleventh is suspended`,
   play: async (repeat) => {
     const [agents, alone, halfWaiting, allWaiting] = await Promise.all([
-      repeat("agents", (network) => joinAndAgree(network, "auto"), 3),
-      repeat("alone", (network) => joinAndAgree(network, undefined), 3),
-      repeat("half-waiting", (network) => joinWaiting(network, 5), 3),
-      repeat("all-waiting", (network) => joinWaiting(network, 10), 3),
+      repeat("agents", (network) => joinAndAgree(network, "auto"), 5),
+      repeat("alone", (network) => joinAndAgree(network, undefined), 5),
+      repeat("half-waiting", (network) => joinWaiting(network, 5), 5),
+      repeat("all-waiting", (network) => joinWaiting(network, 10), 5),
     ]);
     return [
       joinRow("one component after the partition", agents, alone),

@@ -1,6 +1,6 @@
 import { makeCoreIdentity } from "../../../../../testkit/core/real/coreConfiguration.ts";
 import { type Comparison, laterSeconds } from "../Comparison.ts";
-import { agentDelaySeconds, nextLedger, startCores } from "../cores.ts";
+import { agentDelaySeconds, agentIsUp, nextLedger, startCores } from "../cores.ts";
 import { gapRow, withLedgerGap } from "../ledgerGaps.ts";
 import type { Outsider } from "../Outsider.ts";
 import { inEachRun, inSeconds, type BoundedRow } from "../../Row.ts";
@@ -114,12 +114,7 @@ async function giveAgentHeadStart(network: RoutedNetwork, validator: ValidatorPo
   const startedAt = performance.now();
   validator.startAgent();
   await network.pass(headStartSeconds);
-  // On a busy machine, an agent needs longer than that to start.
-  if (validator.hasAgent)
-    await network.until(
-      "its agent has the peers",
-      async () => validator.log.about("peers.source", startedAt).length > 0,
-    );
+  await agentIsUp(network, validator, startedAt);
 }
 
 /** The pod stops just after a ledger. The time counts from the start of its Core. */
