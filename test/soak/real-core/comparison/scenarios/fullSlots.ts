@@ -52,10 +52,10 @@ async function startCoreFirst(network: RoutedNetwork, validator: ValidatorPod): 
 }
 
 /** The delay lets every backoff grow, those of the agents and those of the other Cores. */
-async function startAgentFirst(network: RoutedNetwork, validator: ValidatorPod): Promise<Start> {
-  validator.startAgent();
+async function startAgentsFirst(network: RoutedNetwork, validators: readonly ValidatorPod[]): Promise<Start> {
+  for (const validator of validators) validator.startAgent();
   await network.pass(coreDelay);
-  validator.startCore();
+  await startCores(network, validators);
   return watchStart(network);
 }
 
@@ -71,15 +71,13 @@ async function play(network: RoutedNetwork, slots: number, agents: Population["a
   const caller = await network.startCaller();
   const [steady, early, late] = network.validators;
   if (!steady || !early || !late) throw new Error("there are no three validators");
-  for (const validator of network.validators) validator.startAgent();
-  await startCores(network);
-  const starts = [await watchStart(network)];
+  const starts = [await startAgentsFirst(network, network.validators)];
   const payments = await Payments.start(network, [caller.core, ...network.relays], steady.core);
   return withLedgerGap([steady], async () => {
     await replacePod(network, early, slots);
     starts.push(await startCoreFirst(network, early));
     await replacePod(network, late, slots);
-    starts.push(await startAgentFirst(network, late));
+    starts.push(await startAgentsFirst(network, [late]));
     await slotsFill(network, slots);
     return {
       starts,
