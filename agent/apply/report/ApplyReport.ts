@@ -165,7 +165,7 @@ export class ApplyReport {
   }
 
   #confirm(hash: string, planned: number, took: number): void {
-    if (this.#confirmed !== hash) this.#options.metrics.confirmed(took);
+    if (this.#reported.changed("timed", hash)) this.#options.metrics.confirmed(took);
     this.#confirmed = hash;
     if (!this.#reported.changed("confirmed", hash)) return;
     this.#log.info(

@@ -7,7 +7,7 @@ import { findEssentialMembers } from "./essentialMembers.ts";
 import { findSlotProblems } from "./findSlotProblems.ts";
 import { decideFollowUp } from "./followUp.ts";
 import { helpSearch } from "./helpSearch.ts";
-import { lacksQuorum } from "./lacksQuorum.ts";
+import { hasStalled } from "./lacksQuorum.ts";
 import { limitTargets } from "./limitTargets.ts";
 import { planDrop } from "./planDrop.ts";
 import type { SearchStep } from "./SearchStep.ts";
@@ -77,7 +77,7 @@ export function decideSlots(input: SlotsInput): SlotsDecision {
     sought: search.sought,
     refusals: drops.refusals,
     budget: needsRoom(snapshot.roster.need) ? use.budget : undefined,
-    isIncomplete: lacksQuorum(input) && omitsMembers(targets, input),
+    isIncomplete: hasStalled(input) && omitsMembers(targets, input),
     problems: findSlotProblems(yielding.noRoom, input),
     dueIn: Math.min(room.dueIn, watchIn, drops.dueIn, search.dueIn, ...waits.map(({ ms }) => ms)),
   };

@@ -24,17 +24,19 @@ function among(listed: readonly Peer[], threshold: number, knownPeers: readonly 
   return listed.map((peer) => scene.join(peer, alone(peer.name)));
 }
 
-function startUnlisted(): void {
+function startUnlisted(): CoreModel {
   const { clock, core, network } = scene;
   const name = "unlisted";
-  new CoreModel({
+  const unlisted = new CoreModel({
     clock,
     network,
     name,
     address: outsideAddress,
     passphrase: core.passphrase,
     ...alone(name),
-  }).start();
+  });
+  unlisted.start();
+  return unlisted;
 }
 
 async function run(milliseconds: number): Promise<void> {
@@ -89,6 +91,22 @@ describe("an agent whose Core's quorum set has a member outside the cluster", ()
     assert.deepEqual([peers().length, scene.isConfirmed()], [3, false]);
     await scene.clock.advance(15_000);
     assert.deepEqual([scene.network.hearsQuorum(scene.core), scene.isConfirmed()], [true, true]);
+  });
+
+  it("withdraws its confirmation during an outage, and does not time the same list again", async () => {
+    among([], 2, [outsideAddress]);
+    const unlisted = startUnlisted();
+    const strangers = validators(20, 3, "tenant");
+    for (const peer of strangers.slice(0, 2)) scene.join(peer, alone(peer.name));
+    scene.publish([makeValidator(1), ...strangers]);
+    await run(60_000);
+    const states = [scene.isConfirmed()];
+    for (const change of ["stop", "start"] as const) {
+      unlisted[change]();
+      await scene.clock.advance(60_000);
+      states.push(scene.isConfirmed());
+    }
+    assert.deepEqual([states, scene.metrics.confirmations.length], [[true, false, true], 1]);
   });
 
   it("stops believing a tenant whose first claim to be that member was false", async () => {
