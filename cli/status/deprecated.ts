@@ -9,10 +9,17 @@ export interface DeprecatedAgentFields {
   readonly seen?: string;
 }
 
-/** Reads `seen` from the field `apply` of an agent's `/status`. Agents of d31ee33 don't report it. */
-export function readSeen(apply: unknown): DeprecatedAgentFields {
+/** Reads `seen` from an agent's `/status`. Agents of d31ee33 don't report it. */
+export function readSeen(status: unknown): DeprecatedAgentFields {
+  const { apply } = readFields(status);
   const { seen } = readFields(readFields(apply)["revision"]);
   return typeof seen === "string" && /^\d{1,20}\.\d{1,20}$/.test(seen) ? { seen } : {};
+}
+
+/** Reads the former name of `ledgerAgeSeconds` from `apply.core.info`. */
+export function readLedgerAge(info: unknown): number | undefined {
+  const { ledgerAge } = readFields(info);
+  return typeof ledgerAge === "number" ? ledgerAge : undefined;
 }
 
 /** An agent knows a revision only once the list is mounted. If it has the published peers, it has seen that revision. */

@@ -1,8 +1,12 @@
 import { type Quorum, readQuorum } from "../../lib/contract/status/Quorum.ts";
 import { type QuorumSet, readQuorumSet } from "../../lib/contract/QuorumSet.ts";
-import { readFields, readList } from "../../lib/contract/readFields.ts";
-import { text } from "./boundedText.ts";
-import { type DeprecatedAgentFields, readSeen } from "./deprecated.ts";
+import type {
+  ApplierStatus,
+  PeerSelectionStatus,
+  PeerStatus,
+} from "../../lib/contract/status/AgentStatus.ts";
+import { type Conformed, conformStatus } from "./conformStatus.ts";
+import { type DeprecatedAgentFields, readLedgerAge, readSeen } from "./deprecated.ts";
 import { isFormerStatus, readFormerStatus } from "./formerAgents.ts";
 import { readPeering, type ReportedPeering } from "./readPeering.ts";
 
@@ -90,127 +94,102 @@ export function isClosing({ reason, verdict }: ReportedCore): boolean {
   return verdict === "healthy" || reason === "proving";
 }
 
-const maxListLength = 10_000;
-
-function optional<K extends string>(key: K, value: unknown): Partial<Record<K, string>> {
-  return text(value) === "" ? {} : ({ [key]: text(value) } as Record<K, string>);
-}
-
-function readRefusal(value: unknown): Pick<ReportedPeer, "refusal"> {
-  const { reason, noDrop, retryInSeconds } = readFields(value);
-  if (text(reason) === "") return {};
-  const retry = typeof retryInSeconds === "number" && retryInSeconds > 0 && { retryInSeconds };
-  return { refusal: { reason: text(reason), ...optional("noDrop", noDrop), ...retry } };
-}
-
-function readDrops(value: unknown): Pick<AgentReport, "drops"> {
-  const { setting, dead, room } = readFields(value);
-  return text(setting) === ""
-    ? {}
-    : { drops: { setting: text(setting), dead: count(dead), room: count(room) } };
-}
-
-function readPeer(value: unknown): ReportedPeer {
-  const { cluster, namespace, name, peerString, planned, state, nodeId, refusal } = readFields(value);
+function peerOf({
+  cluster,
+  name,
+  namespace,
+  nodeId,
+  peerString,
+  planned,
+  refusal,
+  state,
+}: Conformed<PeerStatus>): ReportedPeer {
+  const { noDrop, reason, retryInSeconds = 0 } = refusal ?? {};
   return {
-    ...optional("cluster", cluster),
-    namespace: text(namespace),
-    name: text(name),
-    peerString: text(peerString),
-    planned: planned === true,
-    state: text(state),
-    ...optional("nodeId", nodeId),
-    ...readRefusal(refusal),
+    ...(cluster && { cluster }),
+    namespace,
+    name,
+    peerString,
+    planned,
+    state,
+    ...(nodeId && { nodeId }),
+    ...(reason && {
+      refusal: { reason, ...(noDrop && { noDrop }), ...(retryInSeconds > 0 && { retryInSeconds }) },
+    }),
   };
-}
-
-function readDiffers(value: unknown): Pick<ReportedView, "differs"> {
-  const { seconds, count: entries } = readFields(value);
-  return typeof seconds === "number" ? { differs: { seconds, count: count(entries) } } : {};
 }
 
 /** Undefined for an older agent, and while an agent waits for its first view. */
-function readView(value: unknown): ReportedView | undefined {
-  const { source, reason, hash, addressHash, differs } = readFields(value);
-  if (text(source) === "" || text(hash) === "") return undefined;
+function viewOf({
+  addressHash,
+  differs,
+  hash,
+  reason,
+  source,
+}: Conformed<PeerSelectionStatus>): ReportedView | undefined {
+  if (!source || !hash) return undefined;
+  const { count = 0, seconds } = differs ?? {};
   return {
-    source: text(source),
-    reason: text(reason),
-    hash: text(hash),
-    ...optional("addressHash", addressHash),
-    ...readDiffers(differs),
+    source,
+    reason,
+    hash,
+    ...(addressHash && { addressHash }),
+    ...(seconds !== undefined && { differs: { seconds, count } }),
   };
 }
 
-function count(value: unknown): number {
-  return Number.isSafeInteger(value) && (value as number) > 0 ? (value as number) : 0;
-}
+type CoreStatus = Conformed<ApplierStatus["core"]>;
 
-function readCore(core: Readonly<Record<string, unknown>>): ReportedCore {
-  const {
-    build,
-    ledgerAge,
-    ledgerAgeSeconds: age = ledgerAge,
-    ledgerNumber,
-    state,
-  } = readFields(core["info"]);
+function coreOf({ answeredAt, detail, failure, info, reason, verdict }: CoreStatus): ReportedCore {
+  const { build, ledgerAgeSeconds = readLedgerAge(info), ledgerNumber = 0, state } = info ?? {};
   return {
-    verdict: text(core["verdict"]) || "unknown",
-    reason: text(core["reason"]),
-    detail: text(core["detail"]),
-    ...optional("build", build),
+    verdict: verdict || "unknown",
+    reason,
+    detail,
+    ...(build && { build }),
     // Ledger 1 was never closed: its age means nothing.
-    ...(typeof age === "number" && count(ledgerNumber) > 1 && { ledgerAgeSeconds: age }),
-    ...optional("state", state),
-    ...optional("answeredAt", core["answeredAt"]),
-    ...optional("failure", core["failure"]),
+    ...(ledgerAgeSeconds !== undefined && ledgerNumber > 1 && { ledgerAgeSeconds }),
+    ...(state && { state }),
+    ...(answeredAt && { answeredAt }),
+    ...(failure && { failure }),
   };
 }
 
-function readTrust({ info, trust }: Readonly<Record<string, unknown>>): Pick<AgentReport, "trust"> {
-  const { nodeId, quorumSet: written, missing } = readFields(trust);
-  const { authenticatedPeers: peerCount } = readFields(info);
-  const quorumSet = readQuorumSet(written);
-  if (!quorumSet || text(nodeId) === "") return {};
-  return {
-    trust: {
-      nodeId: text(nodeId),
-      quorumSet,
-      missing: readList(missing).slice(0, maxListLength).map(text),
-      ...(typeof peerCount === "number" && { peerCount }),
-    },
-  };
+function trustOf({ info, trust }: CoreStatus): Pick<AgentReport, "trust"> {
+  const { missing = [], nodeId } = trust ?? {};
+  const quorumSet = readQuorumSet(trust?.quorumSet);
+  const peerCount = info?.authenticatedPeers;
+  return quorumSet && nodeId
+    ? { trust: { nodeId, quorumSet, missing, ...(peerCount !== undefined && { peerCount }) } }
+    : {};
 }
 
 /**
- * Parses an agent's `/status` leniently, because other versions may have different fields. Undefined if the value is
- * not a report. Ignores claims of leadership, because the Lease is authoritative.
+ * Picks what the commands show from an agent's `/status`. Undefined if the value is not a report. Ignores claims of
+ * leadership, because the Lease is authoritative.
  */
 export function readAgentReport(value: unknown): AgentReport | undefined {
-  const { version, peers, apply, publish } = readFields(value);
-  if (text(version) === "") return undefined;
-  const applied = readFields(apply);
-  const core = readFields(applied["core"]);
-  const view = readView(peers);
-  const quorum = readQuorum(readFields(core["info"])["quorum"]);
-  const lastError = text(applied["lastError"]) || text(readFields(publish)["lastError"]);
+  const status = conformStatus(value);
+  const { apply, publish, version } = status;
+  if (version === "") return undefined;
+  const { core, drops, lastError = publish.lastError, network, nodeId } = apply;
+  const view = viewOf(status.peers);
+  const quorum = readQuorum(core.info?.quorum);
   return {
-    version: text(version),
-    ...optional("network", applied["network"]),
-    ...(view && {
-      view,
-      applied: applied["applied"] === view.hash,
-      confirmed: applied["confirmed"] === view.hash,
-    }),
-    ...readSeen(apply),
+    version,
+    ...(network && { network }),
+    ...(view && { view, applied: apply.applied === view.hash, confirmed: apply.confirmed === view.hash }),
+    ...readSeen(value),
     ...(isFormerStatus(value) && readFormerStatus(value)),
-    core: readCore(core),
+    core: coreOf(core),
     ...(quorum && { quorum }),
-    ...readTrust(core),
-    peers: Array.isArray(applied["peers"]) ? applied["peers"].slice(0, maxListLength).map(readPeer) : [],
-    ...optional("nodeId", applied["nodeId"]),
-    ...readDrops(applied["drops"]),
-    ...readPeering(value),
-    ...optional("lastError", lastError),
+    ...trustOf(core),
+    peers: apply.peers.map(peerOf),
+    ...(nodeId && { nodeId }),
+    ...(drops?.setting && {
+      drops: { setting: drops.setting, dead: drops.dead ?? 0, room: drops.room ?? 0 },
+    }),
+    ...readPeering(status),
+    ...(lastError && { lastError }),
   };
 }

@@ -1,8 +1,12 @@
 import { networkOf } from "../../lib/contract/networks.ts";
-import { type Fields, readFields, readList } from "../../lib/contract/readFields.ts";
-import type { SharedAddress, SharedNodeId, SlotProblems } from "../../lib/contract/status/AgentStatus.ts";
-import { text } from "./boundedText.ts";
-import { readSlotProblems } from "./slotFindings.ts";
+import type {
+  AgentStatus,
+  ApplierStatus,
+  SharedAddress,
+  SharedNodeId,
+  SlotProblems,
+} from "../../lib/contract/status/AgentStatus.ts";
+import type { Conformed } from "./conformStatus.ts";
 
 /** A reason code and its description. An agent of another version may use unknown codes. */
 export interface ReportedReason {
@@ -36,68 +40,50 @@ export interface ReportedPeering extends SlotProblems {
 
 const maxSampleLength = 200;
 
-function sample(value: unknown): readonly Fields[] {
-  return readList(value).slice(0, maxSampleLength).map(readFields);
-}
-
-function readReason(value: unknown): ReportedReason {
-  const { reason, detail } = readFields(value);
-  return { reason: text(reason), detail: text(detail) };
+function sample<T>(items: readonly T[] = []): readonly T[] {
+  return items.slice(0, maxSampleLength);
 }
 
 /** Agents before 0.2.0 don't count the peers at one address, but give each connection's address if it is not the entry's. */
-function readSharedAddresses({ sharedAddresses, peers }: Fields): readonly SharedAddress[] {
-  if (sharedAddresses !== undefined)
-    return sample(sharedAddresses).map(({ address, peers: count }) => ({
-      address: text(address),
-      peers: Number(count) || 0,
-    }));
-  const connected = sample(peers).filter(
-    ({ address, state }) => state === "connected" && text(address) !== "",
-  );
-  return [...Map.groupBy(connected, ({ address }) => text(address))]
+function sharedAddressesOf({ sharedAddresses, peers }: Conformed<ApplierStatus>): readonly SharedAddress[] {
+  if (sharedAddresses) return sample(sharedAddresses).map((one) => ({ ...one, peers: one.peers ?? 0 }));
+  const connected = sample(peers).filter(({ address, state }) => state === "connected" && address);
+  return [...Map.groupBy(connected, ({ address = "" }) => address)]
     .map(([address, same]) => ({ address, peers: new Set(same.map(({ peerString }) => peerString)).size }))
     .filter((shared) => shared.peers > 1);
 }
 
-function readApply(apply: Fields): ReportedPeering {
-  const { info } = readFields(apply["core"]);
-  const { network: passphrase } = readFields(info);
-  const omission = readReason(apply["omission"]);
-  const noPeers = readReason(apply["noPeers"]);
-  const sharedNodeIds = sample(apply["sharedNodeIds"]).map(({ nodeId, pods }) => ({
-    nodeId: text(nodeId),
-    pods: readList(pods).slice(0, maxSampleLength).map(text),
-  }));
-  const sharedAddresses = readSharedAddresses(apply);
+function slotProblemsOf({ noOutsidePeer, noRoom, undoneDrop }: Conformed<SlotProblems>): SlotProblems {
+  const { limit, noDrop, validators = 0 } = noRoom ?? {};
+  const retryInSeconds = undoneDrop?.retryInSeconds;
   return {
-    ...(typeof passphrase === "string" && passphrase !== "" && { coreNetwork: networkOf(passphrase) }),
-    ...(typeof apply["listed"] === "boolean" && { listed: apply["listed"] }),
-    ...(omission.reason !== "" && { omission }),
-    ...(noPeers.reason !== "" && { noPeers }),
+    ...(limit !== undefined && {
+      noRoom: { limit, validators, noDrop: noDrop === "disabled" ? noDrop : "backoff" },
+    }),
+    ...(undoneDrop && retryInSeconds !== undefined && { undoneDrop: { ...undoneDrop, retryInSeconds } }),
+    ...(noOutsidePeer && { noOutsidePeer }),
+  };
+}
+
+/** Picks these parts. Empty fields are absent. */
+export function readPeering({ apply, discovery }: Conformed<AgentStatus>): ReportedPeering {
+  const { core, listed, noPeers, omission } = apply;
+  const sharedNodeIds = sample(apply.sharedNodeIds).map(({ nodeId, pods }) => ({
+    nodeId,
+    pods: sample(pods),
+  }));
+  const sharedAddresses = sharedAddressesOf(apply);
+  const failures = Object.values(discovery.failures).slice(0, 5);
+  return {
+    ...(core.info?.network && { coreNetwork: networkOf(core.info.network) }),
+    ...(listed !== undefined && { listed }),
+    ...(omission?.reason && { omission }),
+    ...(noPeers?.reason && { noPeers }),
     ...(sharedNodeIds.length > 0 && { sharedNodeIds }),
     ...(sharedAddresses.length > 0 && { sharedAddresses }),
-    ...readSlotProblems(apply),
-  };
-}
-
-function readDiscovery(discovery: Fields): ReportedPeering {
-  const omissions = sample(discovery["omissions"]).map((one) => ({
-    namespace: text(one["namespace"]),
-    name: text(one["name"]),
-    ...readReason(one),
-  }));
-  const failures = Object.values(readFields(discovery["failures"])).slice(0, 5).map(text);
-  const { counted } = readFields(discovery["namespaces"]);
-  return {
-    ...(omissions.length > 0 && { omissions }),
-    ...(counted === "own" && { confined: true }),
+    ...slotProblemsOf(apply),
+    ...(discovery.omissions.length > 0 && { omissions: sample(discovery.omissions) }),
+    ...(discovery.namespaces?.counted === "own" && { confined: true }),
     ...(failures.length > 0 && { failures }),
   };
-}
-
-/** Reads `apply` and `discovery` of an agent's `/status` leniently. Empty fields are absent. */
-export function readPeering(status: unknown): ReportedPeering {
-  const { apply, discovery } = readFields(status);
-  return { ...readApply(readFields(apply)), ...readDiscovery(readFields(discovery)) };
 }

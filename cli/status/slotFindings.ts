@@ -1,34 +1,9 @@
 /** Cores whose way to a quorum outside the list is blocked or thin, as their agents report it. */
 import { annotations } from "../../lib/contract/names.ts";
-import { readFields } from "../../lib/contract/readFields.ts";
 import type { SlotProblems } from "../../lib/contract/status/AgentStatus.ts";
 import { describeNoRoom } from "../../lib/contract/status/describeNoRoom.ts";
 import type { Finding } from "../findings/Finding.ts";
 import { inTurn } from "../findings/safeChanges.ts";
-import { text } from "./boundedText.ts";
-
-/** Reads these fields from `apply` of an agent's `/status`. */
-export function readSlotProblems({
-  noOutsidePeer,
-  noRoom,
-  undoneDrop,
-}: Readonly<Record<string, unknown>>): SlotProblems {
-  const { limit, noDrop, validators } = readFields(noRoom);
-  const { address, nodeId, retryInSeconds } = readFields(undoneDrop);
-  return {
-    ...(typeof limit === "number" && {
-      noRoom: {
-        limit,
-        validators: Number(validators) || 0,
-        noDrop: noDrop === "disabled" ? noDrop : "backoff",
-      },
-    }),
-    ...(typeof retryInSeconds === "number" && {
-      undoneDrop: { address: text(address), nodeId: text(nodeId), retryInSeconds },
-    }),
-    ...(noOutsidePeer === true && { noOutsidePeer }),
-  };
-}
 
 const preferOutside = inTurn(
   "add the address of a peer outside the cluster to Core's PREFERRED_PEERS, which it dials whatever its limit",

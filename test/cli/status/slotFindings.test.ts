@@ -1,9 +1,10 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
+import { conformStatus } from "../../../cli/status/conformStatus.ts";
 import { readPeering } from "../../../cli/status/readPeering.ts";
 import { slotFindings } from "../../../cli/status/slotFindings.ts";
 
-const found = (apply: object) => slotFindings("v/v-0", readPeering({ apply }));
+const found = (apply: object) => slotFindings("v/v-0", readPeering(conformStatus({ apply })));
 
 describe("status on Core's way to an outside quorum", () => {
   it("names a Core without room as a problem, with the setting that makes room", () => {
