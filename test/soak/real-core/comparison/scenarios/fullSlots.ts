@@ -10,6 +10,9 @@ import { atClusterIp, type Population, type RoutedNetwork } from "../RoutedNetwo
 /** Seconds. */
 const [coreDelay, connectedWithin, limit] = [100, 15, 30];
 
+/** These networks idle until their Cores start, so the scheduler can't see their load in time. */
+const weight = 14;
+
 interface Start {
   /** From the start of Core until all pairs are connected. */
   readonly seconds: number;
@@ -102,8 +105,8 @@ export function fullSlots(slots: number): Comparison {
     title: `public peers fill ${slots} outbound slots and bring payments; one Core restarts before its agent, one ${coreDelay} s after`,
     play: async (repeat) => {
       const [agents, alone] = await Promise.all([
-        repeat("agents", (network) => play(network, slots, "auto"), 6),
-        repeat("alone", (network) => play(network, slots, undefined), 6),
+        repeat("agents", (network) => play(network, slots, "auto"), weight),
+        repeat("alone", (network) => play(network, slots, undefined), weight),
       ]);
       const mostDrops = agents.map((run) => Math.max(...run.drops));
       return [
