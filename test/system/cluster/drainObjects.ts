@@ -79,7 +79,11 @@ interface DrainObjects {
 }
 
 /** The objects of examples/node-drains.yaml for one network. A real Core keeps its volume; the fake one needs none. */
-export async function drainObjects(network: DrainedNetwork, core: ValidatorCore): Promise<DrainObjects> {
+export async function drainObjects(
+  network: DrainedNetwork,
+  core: ValidatorCore,
+  delaySeconds = startSeconds,
+): Promise<DrainObjects> {
   const { isPrepared, name, namespace } = network;
   const text = (await readFile(example, "utf8"))
     .replaceAll("namespace: node-drains", `namespace: ${namespace}`)
@@ -94,7 +98,7 @@ export async function drainObjects(network: DrainedNetwork, core: ValidatorCore)
   const template = set.spec?.template;
   if (!set.spec || !template?.spec) throw new Error("the example's last object is no StatefulSet");
   const peer = withScratchData(withCore(template.spec, network, core, 0));
-  template.spec = withCore(template.spec, network, core, startSeconds);
+  template.spec = withCore(template.spec, network, core, delaySeconds);
   if (!core.configuration) {
     template.spec = withScratchData(template.spec);
     delete set.spec.volumeClaimTemplates;

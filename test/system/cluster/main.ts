@@ -8,6 +8,7 @@ import { playChanges } from "./playChanges.ts";
 import { playDrain } from "./playDrain.ts";
 import { playOperations } from "./playOperations.ts";
 import { playRollout } from "./playRollout.ts";
+import { playStopped } from "./playStopped.ts";
 import { playTwoLabels } from "./playTwoLabels.ts";
 import { buildImages, prepareRun, removeRun } from "./prepareRun.ts";
 import { Spreads } from "./Run.ts";
@@ -25,8 +26,8 @@ interrupted run left; a policy that matches nothing stays, as of every release o
 a cluster without an installation. Takes about ten minutes. Exit code 0 if every step held.
 
   --no-rest        without the two minutes in which agents rest and the kubelet brings files
-  --only PART      this part alone: operations, two-labels, rollout or drain; may be given more than once.
-                   drain runs only on request, and takes about eight minutes
+  --only PART      this part alone: operations, two-labels, rollout, drain or stopped; may be given more than once.
+                   drain (about eight minutes) and stopped (which needs real Cores) run only on request
 
   KUBECONFIG       the cluster, as for kubectl. Default: ~/.kube/config
   E2E_LOAD         loads an image, whose name is appended, into the cluster: "kind load docker-image"
@@ -34,12 +35,12 @@ a cluster without an installation. Takes about ten minutes. Exit code 0 if every
                    reach: "docker build --build-arg BASE=IMAGE --build-arg BUNDLE=prebuilt"
   E2E_CORE_IMAGE   image of a real Core for the validators, instead of the fake one: a private network, with stellar-core
                    and sh in its PATH. Needs a default StorageClass, or a free volume for each of seven validators;
-                   drain needs eight, and sleep in the PATH
+                   drain needs eight and stopped four, and sleep in the PATH
 `;
 
 /** Each part can run alone. */
 const defaultParts = ["operations", "two-labels", "rollout"];
-const parts = new Set([...defaultParts, "drain"]);
+const parts = new Set([...defaultParts, "drain", "stopped"]);
 
 interface Play {
   readonly cluster: Cluster;
@@ -75,7 +76,8 @@ async function play({ cluster, settings, report, rest, only }: Play): Promise<bo
   if (only.includes("two-labels")) await playTwoLabels(run, fakeImage);
   if (only.includes("rollout")) await playRollout(run, fakeImage);
   if (only.includes("drain")) await playDrain(run);
-  if (only.some((part) => part !== "drain")) report.say(`\n${spreads.render()}`);
+  if (only.includes("stopped")) await playStopped(run);
+  if (only.some((part) => defaultParts.includes(part))) report.say(`\n${spreads.render()}`);
   return report.summarize();
 }
 

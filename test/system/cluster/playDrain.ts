@@ -15,7 +15,7 @@ import type { Run, Say } from "./Run.ts";
 const prepared = { namespace: `${clusterNames.label}-prepared`, name: "validator", isPrepared: true };
 const plain = { namespace: `${clusterNames.label}-plain`, name: "plain", isPrepared: false };
 
-const cli = fileURLToPath(new URL("../../../dist/cli.js", import.meta.url));
+export const cli = fileURLToPath(new URL("../../../dist/cli.js", import.meta.url));
 
 /** How long `kubectl drain` waits after a refused eviction (k8s.io/kubectl, pkg/drain/drain.go). */
 const retryMs = 5_000;
@@ -25,7 +25,7 @@ function seconds(milliseconds: number): string {
 }
 
 /** Checks once a second. Unlike `eventually`, it fails at the first error, and leaves the machine time for eight Cores. */
-async function until(what: string, withinMs: number, check: () => Promise<boolean>): Promise<void> {
+export async function until(what: string, withinMs: number, check: () => Promise<boolean>): Promise<void> {
   const end = performance.now() + withinMs;
   while (!(await check())) {
     assert.ok(performance.now() < end, `not within ${seconds(withinMs)}: ${what}`);
