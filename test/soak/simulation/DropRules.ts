@@ -26,6 +26,9 @@ const foreignPause = 1_600_000;
 /** Milliseconds after a drop within which the connection that it made room for must exist. */
 const helpsWithin = 10_000;
 
+/** Milliseconds for which an agent follows a drop: 30 s, on a slow clock. */
+const followedFor = 35_000;
+
 /** Milliseconds after which a fresh view certainly shows a pod. */
 const surelySeen = 100_000;
 
@@ -44,6 +47,8 @@ interface Attempt {
   /** The start of the agent's Core. After a restart its configuration may differ, so the agent tries again. */
   readonly startedOn: string;
   helped: boolean;
+  /** The connection was still there when the agent stopped following the drop. */
+  lasted: boolean;
   /** The validator's Core was cut off, stopped or restarted meanwhile, so the drop may have connected it. */
   isExcused: boolean;
 }
@@ -73,7 +78,8 @@ export class DropRules {
   mayBackOff(agent: SimulatedAgent, core: CoreModel, validator: CoreModel): boolean {
     const attempts = this.#attempts.get(agent)?.filter(({ startedOn }) => startedOn === core.startedOn) ?? [];
     const inVain = attempts.filter(({ helped }) => !helped);
-    const failures = inVain.length + this.#droppedPeerRules.returned(agent, core).length;
+    const lost = attempts.filter(({ helped, lasted }) => helped && !lasted);
+    const failures = inVain.length + lost.length + this.#droppedPeerRules.countReverted(agent, core);
     return (
       Math.min(attempts.length, failures) >= mostInVain ||
       inVain.some(({ wanted }) => wanted.key === validator.key)
@@ -137,12 +143,22 @@ export class DropRules {
         each.wanted === wanted && !each.helped && !each.isExcused && each.at > time.monotonic() - flapWindow,
     );
     if (inVain.length >= mostInVain) rules.violated(`${what} again, after ${inVain.length} drops in vain`);
-    const attempt = { at: time.monotonic(), wanted, startedOn, helped: false, isExcused: false };
+    const attempt = {
+      at: time.monotonic(),
+      wanted,
+      startedOn,
+      helped: false,
+      lasted: false,
+      isExcused: false,
+    };
     const { tracking } = wanted;
     this.#attempts.set(agent, [...attempts, attempt]);
+    const isConnected = (): boolean =>
+      core.options.network.connectionsOf(core).some(({ other }) => other === wanted);
+    time.after(followedFor, () => (attempt.lasted = isConnected()));
     // A connection that comes and is evicted at once is no help.
     time.after(helpsWithin, () => {
-      attempt.helped = core.options.network.connectionsOf(core).some(({ other }) => other === wanted);
+      attempt.helped = isConnected();
       attempt.isExcused = wanted.tracking !== tracking || !this.#world.cluster.network.coreAt(wanted.address);
     });
   }

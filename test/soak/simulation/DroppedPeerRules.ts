@@ -1,5 +1,7 @@
 import type { CoreModel, FakeConnection } from "../../../testkit/core/fake/CoreModel.ts";
 import { outboundOf } from "./CoreLook.ts";
+import { isInQuorumSet } from "./isInQuorumSet.ts";
+import { privateRange } from "./OutsideQuorum.ts";
 import type { SimulatedAgent } from "./SimulatedAgent.ts";
 import type { ValidatorPod } from "./Validator.ts";
 import type { RuleContext } from "./RuleContext.ts";
@@ -19,10 +21,10 @@ interface DroppedPeer {
   readonly run: CoreModel["tracking"];
   /** Core was closing ledgers. */
   readonly wasClosing: boolean;
-  /** Core heard its quorum only through it. */
-  readonly wasPath: boolean;
   /** How often the agent has dialed it since. */
   dials: number;
+  /** The agent has dialed it because ledgers had stopped. */
+  isUndone: boolean;
   /** Core has taken it back into full slots, so it prefers it. */
   isPreferred: boolean;
   /** Core has soon connected to it again, asked or not. */
@@ -49,27 +51,31 @@ export class DroppedPeerRules {
     connection: FakeConnection,
     kept: readonly FakeConnection[],
   ): void {
-    const { cluster, peering, rules, time } = this.#world;
+    const { cluster, rules, time } = this.#world;
     const { core } = pod;
     const what = `${agent.process.name} drops ${connection.other.key}`;
     const earlier = this.#of(agent, core);
     if (earlier.some((each) => each.isPreferred && each.connection.other === connection.other))
       rules.violated(`${what} again, although Core has shown that it prefers it`);
     const wasPath =
-      agent.heardAtLastDrop && agent.look?.isClosing === true && !cluster.network.hearsQuorum(core);
-    // Transactions hide which peer brings the votes, until a drop has shown it.
-    const isHidden =
-      peering.outside?.hasTransactions === true &&
-      !earlier.some((each) => each.wasPath && each.dials > 1 && each.connection.other === connection.other);
-    if (wasPath && !isHidden) rules.violated(`${what}, through which Core hears its quorum`);
+      agent.beforeDrop?.heard === true &&
+      agent.look?.isClosing === true &&
+      !cluster.network.hearsQuorum(core);
+    if (wasPath && earlier.some((each) => each.isUndone && each.connection.other === connection.other))
+      rules.violated(`${what} again, although ledgers stopped without it`);
+    const quieter = wasPath ? this.#findQuieter(agent, core, connection, kept) : undefined;
+    if (quieter)
+      rules.violated(
+        `${what}, through which Core hears its quorum, and keeps the quieter ${quieter.other.key}`,
+      );
     const drop: DroppedPeer = {
       at: time.monotonic(),
       connection,
       bystanders: outboundOf(kept),
       run: core.tracking,
       wasClosing: agent.look?.isClosing === true,
-      wasPath,
       dials: 0,
+      isUndone: false,
       isPreferred: false,
       hasReturned: false,
     };
@@ -89,6 +95,7 @@ export class DroppedPeerRules {
     const own = drops.findLast(({ connection }) => connection.address === address);
     if (!own) return drops.length > 0;
     own.dials += 1;
+    own.isUndone ||= own.wasClosing && agent.look?.isClosing === false;
     if (own.dials > 1 && agent.look?.isClosing === true && drops.length === 1 && !isSearch)
       rules.violated(`${agent.process.name} offers ${address} to Core again, although ledgers close`);
     const { other } = own.connection;
@@ -123,6 +130,30 @@ export class DroppedPeerRules {
     );
   }
 
+  /** The number of drops that the agent has undone, or whose peer was soon back. */
+  countReverted(agent: SimulatedAgent, core: CoreModel): number {
+    return this.#of(agent, core).filter(({ hasReturned, isUndone }) => hasReturned || isUndone).length;
+  }
+
+  /** A peer that the agent could have dropped instead, and that had brought less than half as many new messages per second. */
+  #findQuieter(
+    agent: SimulatedAgent,
+    core: CoreModel,
+    dropped: FakeConnection,
+    kept: readonly FakeConnection[],
+  ): FakeConnection | undefined {
+    const { origins, peering, time } = this.#world;
+    const rate = ({ authenticatedAt, other }: FakeConnection): number =>
+      (agent.beforeDrop?.flood.get(other)?.unique ?? 0) / (time.monotonic() - authenticatedAt + 1_000);
+    const isSpared = ({ address, other }: FakeConnection): boolean =>
+      origins.isValidator(other) ||
+      peering.isStatic(other) ||
+      isInQuorumSet(core, other) ||
+      address.startsWith(privateRange) ||
+      this.#of(agent, core).some(({ connection }) => connection.other === other);
+    return outboundOf(kept).find((each) => !isSpared(each) && rate(each) < rate(dropped) / 2);
+  }
+
   #of(agent: SimulatedAgent, { tracking }: CoreModel): readonly DroppedPeer[] {
     return this.#dropped.get(agent)?.filter(({ run }) => run === tracking) ?? [];
   }
@@ -145,7 +176,7 @@ export class DroppedPeerRules {
       this.#world.rules.violated(`${agent.process.name} has dropped ${connection.other.key}, and ${what}`);
     if (dials === 0 && !drop.hasReturned) violated("has not offered it to Core again");
     const isStalled = wasClosing && (core.database.closedAt ?? 0) <= drop.at && core.state === "Synced!";
-    const isUndone = dials > 1 || isConnected(core, connection.other);
+    const isUndone = drop.isUndone || isConnected(core, connection.other);
     if (isStalled && !isUndone) violated("has not undone that, although no ledger has closed since");
   }
 }

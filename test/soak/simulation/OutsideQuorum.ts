@@ -34,8 +34,6 @@ export class OutsideQuorum {
   readonly path: CoreModel;
   /** The agents of Cores with fewer than eight slots have a MAX_DIALED_PEERS to match. */
   readonly tellsSlots: boolean;
-  /** The idle watchers bring transactions, and so more messages than the path. */
-  readonly hasTransactions: boolean;
   readonly #options: OutsideQuorumOptions;
   readonly #cores: CoreModel[] = [];
   readonly #validator: CoreModel;
@@ -52,8 +50,8 @@ export class OutsideQuorum {
     this.#validator = this.#start(outsideName, outsideName);
     const isTight = random.chance(hasTightSlots);
     this.path = isTight || random.chance(0.3) ? this.#start("relay", outsideName) : this.#validator;
-    this.hasTransactions = random.chance(0.4);
-    const rate = this.hasTransactions ? 2.5 : 0;
+    // With transactions, the idle watchers bring more messages than the path.
+    const rate = random.chance(0.4) ? 2.5 : 0;
     const idleCount = isTight ? 2 : random.pick([0, 1, 2, 2]);
     const idle = ["idle-1", "idle-2"].slice(0, idleCount).map((name) => this.#start(name, "absent", rate));
     const known = [...idle, this.path];

@@ -3,6 +3,7 @@ import type { AgentSettings } from "../../../agent/agentSettings.ts";
 import type { PeerProbe } from "../../../agent/core/PeerProbe.ts";
 import type { AgentStatus } from "../../../lib/contract/status/AgentStatus.ts";
 import { names } from "../../../lib/contract/names.ts";
+import type { CoreModel, FloodCounts } from "../../../testkit/core/fake/CoreModel.ts";
 import { ModelCoreApi } from "../../../testkit/core/fake/ModelCoreApi.ts";
 import { type CoreLook, lookAt } from "./CoreLook.ts";
 import { FaultyCore, promptCore } from "./FaultyCore.ts";
@@ -66,8 +67,8 @@ export class SimulatedAgent {
     | { readonly keys: ReadonlySet<string>; readonly threshold: number; readonly startedOn: string }
     | undefined;
   look: CoreLook | undefined;
-  /** Core heard its quorum just before the agent's last drop. */
-  heardAtLastDrop = false;
+  /** Just before the agent's last drop: whether Core heard its quorum, and what each peer had brought. */
+  beforeDrop: { readonly heard: boolean; readonly flood: ReadonlyMap<CoreModel, FloodCounts> } | undefined;
   readonly #options: SimulatedAgentOptions;
   #disturbedAt = -Infinity;
 
@@ -85,7 +86,10 @@ export class SimulatedAgent {
         this.#noteDisturbance();
         return pod.coreLatency;
       },
-      onDrop: () => (this.heardAtLastDrop = options.hearsQuorum?.() === true),
+      onDrop: () => {
+        const flood = pod.core.options.network.floodOf(pod.core);
+        this.beforeDrop = { heard: options.hearsQuorum?.() === true, flood };
+      },
       onPeers: () => {
         this.look = lookAt(pod.core);
         options.onLook?.(this);
