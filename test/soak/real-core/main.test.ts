@@ -25,7 +25,7 @@ it("knows no scenario of another name", () => {
 it("refuses a number of runs that it can't play", () => {
   const { status, stdout } = run("--runs", "0");
   assert.equal(status, 2);
-  assert.match(stdout, /--runs is "0", but must be a number from 1 to 5/);
+  assert.match(stdout, /--runs is "0", but must be a number from 1 to 6/);
 });
 
 it("fails where it can't make network namespaces, and says what the comparisons need", () => {

@@ -12,8 +12,10 @@ import { playScenarios } from "./loopback/playScenarios.ts";
 
 /** `npm run test:long -- core`: runs agents with real Cores, if stellar-core is available. */
 
-/** Each network of a comparison takes one of 255 subnets. */
-const maxRuns = 5;
+const maxRuns = 6;
+
+/** Each network takes one of a router's 255 subnets. With more runs, the comparisons take two turns with a router each. */
+const maxRunsInOneTurn = 4;
 
 function list(group: readonly { readonly name: string; readonly title: string }[]): string {
   return group.map(({ name, title }) => `  ${name.padEnd(17)} ${title}`).join("\n");
@@ -109,9 +111,11 @@ async function play(binary: string, { agent: built, keep, only, runs }: Options)
     if (outcomes.length > 0) write(`\n${renderOutcomes(outcomes)}`);
     failed += countFailed(outcomes);
   };
-  if (names.length > 0) {
-    write(`comparison: ${names.join(", ")}. Logs are in ${directory}`);
-    report(await runIsolated({ names, runs, binary, agent, directory }, signal));
+  const turns = Map.groupBy(names, (_, index) => (runs > maxRunsInOneTurn ? index % 2 : 0));
+  for (const turn of turns.values()) {
+    if (signal.aborted) break;
+    write(`comparison: ${turn.join(", ")}. Logs are in ${directory}`);
+    report(await runIsolated({ names: turn, runs, binary, agent, directory }, signal));
   }
   if (chosen.length > 0) report(await playScenarios(chosen, { binary, agent, directory, write, signal }));
   if (keep || failed > 0) write(`\nCores and agents' logs are in ${directory}`);
