@@ -1,6 +1,6 @@
 import { Memo } from "../../lib/memo/Memo.ts";
 import { type CoreReport, isClosing, type NamedCore } from "./CoreReport.ts";
-import { Hearing } from "./Hearing.ts";
+import { HeardVotes } from "./HeardVotes.ts";
 import { Trust } from "./Trust.ts";
 import { VotePaths } from "./VotePaths.ts";
 
@@ -14,7 +14,7 @@ export class CoreNetwork {
   readonly #reports: readonly CoreReport[];
   readonly #names: ReadonlyMap<string, string>;
   readonly #stalled: ReadonlySet<string>;
-  readonly #hearings = new Memo<Hearing>();
+  readonly #heardVotes = new Memo<HeardVotes>();
 
   constructor(cores: readonly NamedCore[]) {
     this.#reports = cores.map(({ report }) => report);
@@ -30,12 +30,12 @@ export class CoreNetwork {
   }
 
   /** Who was heard to vote on this ledger or a later one. */
-  hearing(since: number): Hearing {
+  votesSince(since: number): HeardVotes {
     const mayVote = (key: string): boolean => !this.#stalled.has(key) && this.paths.isConnected(key);
-    return this.#hearings.get(
+    return this.#heardVotes.get(
       since,
       [],
-      () => new Hearing(this.#reports, { since, mayVote, trust: this.trust }),
+      () => new HeardVotes(this.#reports, { since, mayVote, trust: this.trust }),
     );
   }
 }

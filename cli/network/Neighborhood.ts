@@ -97,7 +97,7 @@ export class Neighborhood {
     // A Core that may still run has the key that it had. One that starts may come with another.
     if (core.state === "unknown" || core.state === "terminating")
       return ![...survey.names.values()].some((pods) => [...pods.values()].includes(name));
-    const { voters } = network.hearing(survey.heardSince.get(network.nameOf(own.key) ?? "") ?? Infinity);
+    const { voters } = network.votesSince(survey.heardSince.get(network.nameOf(own.key) ?? "") ?? Infinity);
     return unclaimed.some((key) => !voters.has(key));
   }
 }

@@ -1,6 +1,6 @@
 import { CoreNetwork } from "./CoreNetwork.ts";
 import { type CoreReport, isClosing, type NamedCore } from "./CoreReport.ts";
-import type { Hearing, View } from "./Hearing.ts";
+import type { HeardVotes, View } from "./HeardVotes.ts";
 import { isSatisfied, keysOf, type QuorumSet } from "../../lib/contract/QuorumSet.ts";
 import { Memo } from "../../lib/memo/Memo.ts";
 
@@ -29,7 +29,7 @@ interface SpareQuestion extends SpareOptions {
 interface Case {
   readonly network: CoreNetwork;
   readonly target: CoreReport;
-  readonly hearing: Hearing;
+  readonly votes: HeardVotes;
   readonly names: SpareOptions["names"];
 }
 
@@ -47,10 +47,10 @@ function describeMissing(wanted: Iterable<string>, heard: ReadonlySet<string>, g
 /** The remaining validators of the cluster among these Cores that close ledgers, with what they hear. */
 function* viewers(
   cores: Iterable<CoreReport>,
-  { hearing, network, target }: Case,
+  { votes, network, target }: Case,
 ): Generator<readonly [CoreReport, View]> {
   for (const core of cores) {
-    const view = hearing.views.get(core);
+    const view = votes.views.get(core);
     if (view && core !== target && !network.trust.isWatcher(core.key)) yield [core, view];
   }
 }
@@ -89,8 +89,8 @@ function objectionOfPaths(given: Case): string | undefined {
 
 /** Why validators that can't be queried, such as those outside the cluster, need the target now. */
 function objectionOfUnasked(given: Case): string | undefined {
-  const { hearing, network, target } = given;
-  const view = hearing.views.get(target);
+  const { votes, network, target } = given;
+  const view = votes.views.get(target);
   if (!view) return undefined;
   const lost = view.quorum.lostWithout([target.key]);
   const losers = [...lost].filter((key) => key !== target.key);
@@ -103,8 +103,8 @@ function objectionOfUnasked(given: Case): string | undefined {
 
 /** Why validators outside the cluster need the target to pass on the votes of those inside. */
 function objectionOfGateway(given: Case): string | undefined {
-  const { hearing, network, target } = given;
-  const view = hearing.views.get(target);
+  const { votes, network, target } = given;
+  const view = votes.views.get(target);
   if (!view) return undefined;
   const unheard = [...view.heard].filter(
     (key) => key !== target.key && network.paths.leavesOnlyThrough(key, target),
@@ -126,15 +126,15 @@ function alwaysNeeds(set: QuorumSet, key: string): boolean {
  * organization, but then has less room for a failure of any other. Objects only if a missing member's return would help.
  */
 function objectionOfOrganization(given: Case): string | undefined {
-  const { hearing, network, target } = given;
+  const { votes, network, target } = given;
   if (!isClosing(target)) return undefined;
-  const rest = { has: (key: string): boolean => key !== target.key && hearing.voters.has(key) };
+  const rest = { has: (key: string): boolean => key !== target.key && votes.voters.has(key) };
   for (const set of network.trust.innerSetsWith(target.key)) {
     if (isSatisfied(set, rest)) continue;
-    const missing = describeMissing(keysOf(set), hearing.voters, given);
+    const missing = describeMissing(keysOf(set), votes.voters, given);
     if (missing !== "" && !keysOf(set).some(rest.has))
       return `its organization would have no validator left${missing}`;
-    if (isSatisfied(set, hearing.voters) && !alwaysNeeds(set, target.key))
+    if (isSatisfied(set, votes.voters) && !alwaysNeeds(set, target.key))
       return `its organization would fall below ${set.threshold} of ${set.members.length} without it${missing}`;
   }
   return undefined;
@@ -177,12 +177,12 @@ export function decideSpareIn(
   target: CoreReport,
   { heardSince, names }: SpareOptions,
 ): SpareDecision {
-  const given = { network, target, names, hearing: network.hearing(0) };
+  const given = { network, target, names, votes: network.votesSince(0) };
   const lasting = findLastingObjection(given);
   if (lasting !== undefined) return { verdict: "never", reason: lasting };
   const objection = findObjection(given);
   if (objection !== undefined) return { verdict: "wait", reason: objection };
-  if (findObjection({ ...given, hearing: network.hearing(heardSince) }) !== undefined)
+  if (findObjection({ ...given, votes: network.votesSince(heardSince) }) !== undefined)
     return { verdict: "wait", reason: `the others must first vote on ledger ${heardSince}` };
   const isNeeded = network.trust.innerSetsWith(target.key).some((set) => alwaysNeeds(set, target.key));
   const cost = isNeeded ? ", but its organization can't do without it, and is absent until it is back" : "";

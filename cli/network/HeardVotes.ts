@@ -10,7 +10,7 @@ export interface View {
   readonly quorum: Quorum;
 }
 
-interface HearingOptions {
+interface HeardVotesOptions {
   /** Votes on earlier ledgers do not count. */
   readonly since: number;
   readonly trust: Trust;
@@ -19,12 +19,12 @@ interface HearingOptions {
 }
 
 /** The validators that take part in consensus, as each Core that closes ledgers hears them. */
-export class Hearing {
+export class HeardVotes {
   readonly views: ReadonlyMap<CoreReport, View>;
   /** The validators that any of these Cores hears. */
   readonly voters: ReadonlySet<string>;
 
-  constructor(reports: readonly CoreReport[], { mayVote, since, trust }: HearingOptions) {
+  constructor(reports: readonly CoreReport[], { mayVote, since, trust }: HeardVotesOptions) {
     const numbers = new Map<QuorumSet | undefined, number>();
     // Cores that hear the same validators with the same quorum sets share one view.
     const shared = new Map<string, View>();
