@@ -4,7 +4,7 @@ set -uo pipefail
 . "$(dirname "$(readlink -f "$0")")/settings.sh"
 [ "$(id -u)" = 0 ] || die "only root can end containers"
 [ -d "$pids" ] || die "$CLUSTER_DIR is no cluster's folder"
-halt kubelet proxy scheduler controllers
+halt dns kubelet proxy scheduler controllers
 if running containerd; then
   # Containers first: what holds them outlives containerd.
   for _ in 1 2 3; do

@@ -16,6 +16,10 @@ build() { # IMAGE FILE: what is in $work, by the instructions on standard input
   buildah $store push -q "$1" "docker-archive:$images/$2.tar:$1"
 }
 
+add_libraries() { # PROGRAM…
+  for library in $(ldd "$@" | grep -o '[[:space:]]/[^ ]*' | sort -u); do install -D -m755 "$(readlink -f "$library")" "$work/root$library"; done
+}
+
 case $1 in
 pause)
   gcc -Os -static -s -x c -o "$work/root/pause" - <<'C'
@@ -41,7 +45,7 @@ node)
   chmod 1777 "$work/root/tmp"
   chown 65532:65532 "$work/root/home/nonroot"
   install -m755 "$node" "$work/root/usr/local/bin/node"
-  for library in $(ldd "$node" | grep -o '/[^ ]*'); do install -D -m755 "$(readlink -f "$library")" "$work/root$library"; done
+  add_libraries "$node"
   printf 'root:x:0:0:root:/root:/sbin/nologin\nnonroot:x:65532:65532:nonroot:/home/nonroot:/sbin/nologin\n' >"$work/root/etc/passwd"
   printf 'root:x:0:\nnonroot:x:65532:\n' >"$work/root/etc/group"
   echo 'hosts: files dns' >"$work/root/etc/nsswitch.conf"
@@ -50,14 +54,14 @@ node)
 core)
   # With the programs that its pods and its configuration call, and the libraries of this machine that all need.
   [ -x "${STELLAR_CORE_BIN:-}" ] || die "STELLAR_CORE_BIN must name a stellar-core"
-  mkdir -p "$work"/root/{bin,tmp}
+  mkdir -p "$work"/root/{bin,etc,tmp}
   chmod 1777 "$work/root/tmp"
-  add() { # NAME FILE
-    install -m755 "$2" "$work/root/bin/$1"
-    for library in $(ldd "$2" | grep -o '/[^ ]*'); do install -D -m755 "$(readlink -f "$library")" "$work/root$library"; done
-  }
-  add stellar-core "$STELLAR_CORE_BIN"
-  for program in sh sleep cp; do add "$program" "$(type -P "$program")"; done
+  install -m755 "$STELLAR_CORE_BIN" "$work/root/bin/stellar-core"
+  install -m755 /bin/{sh,sleep,cat,cp,gzip} /usr/bin/{install,curl,python3} "$work/root/bin"
+  python=$(/usr/bin/python3 -c 'import sysconfig; print(sysconfig.get_path("stdlib"))')
+  tar -C / -c --exclude='config-*' "${python#/}" | tar -C "$work/root" -x
+  add_libraries "$STELLAR_CORE_BIN" "$work"/root/bin/* "$python"/lib-dynload/*.so
+  echo 'hosts: files dns' >"$work/root/etc/nsswitch.conf"
   printf 'FROM scratch\nCOPY root /\nENV PATH=/bin\nUSER 10000:10000\n' | build "$core_image" core
   ;;
 *) die "image.sh pause | node | core" ;;

@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # A Kubernetes cluster of one node from plain programs, as root: etcd, API server, controllers, kubelet and kube-proxy as
 # processes, pods in containerd. Made for machines without systemd and with cgroups v1. Nothing is offered beyond the machine,
-# and pods reach each other, Services and the API server alone. NetworkPolicies are not enforced, and there is no DNS.
+# and pods reach each other, Services and the API server alone. NetworkPolicies are not enforced.
+# There is DNS, for the cluster's own names, only if COREDNS_BIN names a CoreDNS.
 # down.sh ends all of it. One cluster a machine.
 set -uo pipefail
 here=$(dirname "$(readlink -f "$0")")
@@ -12,6 +13,7 @@ for program in etcd kube-apiserver kube-controller-manager kube-scheduler kubele
   [ -x "$K8S_BIN/$program" ] || die "there is no $K8S_BIN/$program"
 done
 [ -x "$CNI_BIN/bridge" ] || die "there are no CNI plugins in $CNI_BIN"
+[ -z "${COREDNS_BIN:-}" ] || [ -x "$COREDNS_BIN" ] || die "COREDNS_BIN must name a coredns"
 ip link show "$bridge" >/dev/null 2>&1 && die "a cluster is up already, or was not taken down"
 umask 022
 mkdir -p "$keys" "$pids" "$logs" "$conf" "$images" "$CLUSTER_DIR"/{etcd,kubelet,cni/net.d,cni/ipam,containerd}
@@ -132,6 +134,18 @@ imageGCHighThresholdPercent: 100
 imageGCLowThresholdPercent: 99
 evictionHard: {memory.available: 100Mi, nodefs.available: 1%, imagefs.available: 1%}
 END
+if [ -n "${COREDNS_BIN:-}" ]; then
+  printf 'clusterDNS: [%s]\nclusterDomain: cluster.local\n' "$node_ip" >>"$conf/kubelet.yaml"
+  cat >"$conf/Corefile" <<END
+cluster.local {
+  bind $node_ip
+  kubernetes {
+    kubeconfig $kubeconfig test
+  }
+}
+END
+  launch dns "$COREDNS_BIN" -conf "$conf/Corefile"
+fi
 launch kubelet "$K8S_BIN/kubelet" --config "$conf/kubelet.yaml" --kubeconfig "$conf/kubelet.kubeconfig" \
   --hostname-override "$node_name" --node-ip "$node_ip" --root-dir "$CLUSTER_DIR/kubelet" --cert-dir "$CLUSTER_DIR/kubelet/pki"
 cat >"$conf/proxy.yaml" <<END

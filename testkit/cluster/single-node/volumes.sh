@@ -9,6 +9,6 @@ for number in $(seq "$1"); do
 apiVersion: v1
 kind: PersistentVolume
 metadata: {name: volume-$number}
-spec: {capacity: {storage: 1Gi}, accessModes: [ReadWriteOnce], hostPath: {path: $CLUSTER_DIR/volumes/$number}}
+spec: {capacity: {storage: 100Gi}, accessModes: [ReadWriteOnce], hostPath: {path: $CLUSTER_DIR/volumes/$number}}
 END
 done | kube apply -f - >/dev/null
