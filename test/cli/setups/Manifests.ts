@@ -39,11 +39,11 @@ export function readManifests(path: string): readonly KubeObject[] {
   return parseAllDocuments(text).flatMap((document) => (document.toJS() as KubeObject | null) ?? []);
 }
 
-/** The passphrase in the Secret with Core's configuration that a pod mounts. */
+/** The passphrase in Core's configuration, which a pod mounts from a Secret or writes itself. */
 function configuredPassphrase({ spec }: ClusterPod, objects: readonly KubeObject[]): string | undefined {
   const mounted = new Set(spec?.volumes?.map(({ secret }) => secret?.secretName));
   const secrets = objects.filter(({ kind, metadata }) => kind === "Secret" && mounted.has(metadata.name));
-  return /NETWORK_PASSPHRASE=\\"(.*?)\\"/.exec(JSON.stringify(secrets))?.[1];
+  return /NETWORK_PASSPHRASE=\\"(.*?)\\"/.exec(JSON.stringify([secrets, spec]))?.[1];
 }
 
 function factsOf({ spec }: Workload, pod: ClusterPod, objects: readonly KubeObject[]): CoreFacts {

@@ -3,6 +3,7 @@ import { readdirSync } from "node:fs";
 import { before, describe, it } from "node:test";
 import { parse, parseAllDocuments } from "yaml";
 import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
+import { parsePrivateNetwork, printPrivateNetwork } from "../../../testkit/fixtures/printPrivateNetwork.ts";
 import { mistakesIn, wrongSettingsOf } from "./mistakes.ts";
 import { type Outcome, runInMemory } from "./runInMemory.ts";
 import { type CoreFacts, readManifests, manifestsOf, withCores } from "./Manifests.ts";
@@ -51,8 +52,11 @@ const left = new Set(["trial-fourth-validator.yaml"]);
 const [stellar] = readManifests("examples/namespace.yaml");
 
 for (const file of readdirSync(new URL("../../../examples", import.meta.url))) {
-  if (!file.endsWith(".yaml") || left.has(file)) continue;
-  const own = readManifests(`examples/${file}`).filter(isWorking);
+  const isScript = file === "private-network.ts";
+  if (!(isScript || file.endsWith(".yaml")) || left.has(file)) continue;
+  const own: readonly KubeObject[] = isScript
+    ? parsePrivateNetwork(await printPrivateNetwork("4"))
+    : readManifests(`examples/${file}`).filter(isWorking);
   if (own.flatMap(podsOf).length === 0) continue;
   const namespaces = new Set(
     own.map(({ kind, metadata }) => (kind === "Namespace" ? undefined : metadata.namespace)),

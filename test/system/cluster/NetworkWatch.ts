@@ -1,7 +1,7 @@
 import { readInfo } from "../../../agent/core/readInfo.ts";
 import { type CoreInfo, maxLedgerAgeSeconds } from "../../../lib/contract/status/AgentStatus.ts";
 import type { Cluster, Pod } from "./Cluster.ts";
-import { type DrainedNetwork, podsOf } from "./drainObjects.ts";
+import { podsOf, type ValidatorSet } from "./drainObjects.ts";
 
 /** Core's own `/info`; undefined if it does not answer. */
 export async function askInfo(
@@ -34,10 +34,10 @@ export class NetworkWatch {
   longestGapMs = 0;
   ledger = 0;
   readonly #cluster: Cluster;
-  readonly #network: DrainedNetwork;
+  readonly #network: ValidatorSet;
   #ledgerAt = performance.now();
 
-  constructor(cluster: Cluster, network: DrainedNetwork) {
+  constructor(cluster: Cluster, network: ValidatorSet) {
     this.#cluster = cluster;
     this.#network = network;
   }

@@ -21,16 +21,19 @@ export interface ClusterSettings {
   readonly build: readonly string[];
   /** The image that validators run instead of the fake Core. */
   readonly coreImage: string | undefined;
+  /** The image to which that Core is upgraded. */
+  readonly nextCoreImage: string | undefined;
 }
 
 /** Returns the settings or an error message. */
 export function readClusterSettings(environment: NodeJS.ProcessEnv): ClusterSettings | string {
-  const { E2E_LOAD, E2E_BUILD, E2E_CORE_IMAGE } = environment;
+  const { E2E_LOAD, E2E_BUILD, E2E_CORE_IMAGE, E2E_NEXT_CORE_IMAGE } = environment;
   if (!E2E_LOAD) return "E2E_LOAD is not set: the command that loads an image into the cluster";
   return {
     load: words(E2E_LOAD),
     build: words(E2E_BUILD || "docker build"),
     coreImage: E2E_CORE_IMAGE || undefined,
+    nextCoreImage: E2E_NEXT_CORE_IMAGE || undefined,
   };
 }
 

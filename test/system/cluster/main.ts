@@ -7,6 +7,7 @@ import { installChart } from "./installChart.ts";
 import { playChanges } from "./playChanges.ts";
 import { playDrain } from "./playDrain.ts";
 import { playOperations } from "./playOperations.ts";
+import { playPrivateNetwork } from "./playPrivateNetwork.ts";
 import { playRollout } from "./playRollout.ts";
 import { playStopped } from "./playStopped.ts";
 import { playTwoLabels } from "./playTwoLabels.ts";
@@ -26,8 +27,8 @@ interrupted run left; a policy that matches nothing stays, as of every release o
 a cluster without an installation. Takes about ten minutes. Exit code 0 if every step held.
 
   --no-rest        without the two minutes in which agents rest and the kubelet brings files
-  --only PART      this part alone: operations, two-labels, rollout, drain or stopped; may be given more than once.
-                   drain (about eight minutes) and stopped (which needs real Cores) run only on request
+  --only PART      this part alone: operations, two-labels or rollout; may be given more than once. Only on request:
+                   drain (about eight minutes), and with real Cores stopped and private-network (which needs DNS)
 
   KUBECONFIG       the cluster, as for kubectl. Default: ~/.kube/config
   E2E_LOAD         loads an image, whose name is appended, into the cluster: "kind load docker-image"
@@ -35,12 +36,13 @@ a cluster without an installation. Takes about ten minutes. Exit code 0 if every
                    reach: "docker build --build-arg BASE=IMAGE --build-arg BUNDLE=prebuilt"
   E2E_CORE_IMAGE   image of a real Core for the validators, instead of the fake one: a private network, with stellar-core
                    and sh in its PATH. Needs a default StorageClass, or a free volume for each of seven validators;
-                   drain needs eight and stopped four, and sleep in the PATH
+                   drain needs eight, stopped four and private-network twelve, and they need the programs of SDF's image
+  E2E_NEXT_CORE_IMAGE  the image to which private-network upgrades Core
 `;
 
 /** Each part can run alone. */
 const defaultParts = ["operations", "two-labels", "rollout"];
-const parts = new Set([...defaultParts, "drain", "stopped"]);
+const parts = new Set([...defaultParts, "drain", "stopped", "private-network"]);
 
 interface Play {
   readonly cluster: Cluster;
@@ -77,6 +79,7 @@ async function play({ cluster, settings, report, rest, only }: Play): Promise<bo
   if (only.includes("rollout")) await playRollout(run, fakeImage);
   if (only.includes("drain")) await playDrain(run);
   if (only.includes("stopped")) await playStopped(run);
+  if (only.includes("private-network")) await playPrivateNetwork(run, settings.nextCoreImage);
   if (only.some((part) => defaultParts.includes(part))) report.say(`\n${spreads.render()}`);
   return report.summarize();
 }

@@ -47,9 +47,8 @@ async function onBoth(
   return undefined;
 }
 
-async function startCold({ cluster, core }: Run, network: DrainedNetwork, say: Say): Promise<void> {
+async function startCold({ cluster }: Run, network: DrainedNetwork, say: Say): Promise<void> {
   const [watch, start] = [new NetworkWatch(cluster, network), performance.now()];
-  await cluster.apply((await drainObjects(network, core)).validators);
   await until(`the Cores of ${network.namespace} are synced and Ready`, 240_000, async () =>
     (await watch.sample()).every(({ isUp, pod }) => isUp && pod && isReady(pod)),
   );
@@ -112,10 +111,9 @@ async function connects(cluster: Cluster, namespace: string, ip: string): Promis
   return false;
 }
 
-async function reachWithoutAgent({ cluster, core }: Run, network: DrainedNetwork, say: Say): Promise<void> {
+async function reachWithoutAgent({ cluster }: Run, network: DrainedNetwork, say: Say): Promise<void> {
   const { isPrepared, name, namespace } = network;
   const [pod, service] = [`${name}-0`, `${name}-0-peer`];
-  await cluster.apply([(await drainObjects(network, core)).peer]);
   await cluster.kubectl("set", "image", `pod/${pod}`, `${names.container}=localhost/absent`, "-n", namespace);
   const serving = ["-l", `kubernetes.io/service-name=${service}`, "-o", "jsonpath={..conditions.serving}"];
   await until(`${pod} has lost its agent, and the peer runs`, 120_000, async () => {
@@ -148,9 +146,10 @@ async function reachWithoutAgent({ cluster, core }: Run, network: DrainedNetwork
   say("it connects after the patch");
 }
 
-/** Drains two networks of four validators that need three: one set up as examples/node-drains.yaml, one without that. */
+/** Drains two networks of four validators that need three: one set up as docs/node-drains.md says, one without that. */
 export async function playDrain(run: Run): Promise<void> {
-  const { cluster, report } = run;
+  const { cluster, core, report } = run;
+  const objects = await Promise.all([prepared, plain].map((network) => drainObjects(network, core)));
   const isUp = await report.step(
     `drain: Cores that take ${startSeconds} s to start come up by themselves`,
     async (say) => {
@@ -158,6 +157,7 @@ export async function playDrain(run: Run): Promise<void> {
       await prepareNamespaces(cluster);
       await cluster.apply([prepared, plain].map(({ namespace }) => namespaceObject(namespace, true)));
       await installChart(cluster, { networkPolicy: false });
+      await cluster.apply(objects.flatMap(({ validators }) => validators));
       return onBoth(say, (network, own) => startCold(run, network, own));
     },
   );
@@ -166,7 +166,8 @@ export async function playDrain(run: Run): Promise<void> {
   await report.step("drain: all pods are evicted at once", (say) =>
     onBoth(say, (network, own) => drain(run, network, own)),
   );
-  await report.step("drain: a peer reaches Core through its Service while the agent is down", (say) =>
-    onBoth(say, (network, own) => reachWithoutAgent(run, network, own)),
-  );
+  await report.step("drain: a peer reaches Core through its Service while the agent is down", async (say) => {
+    await cluster.apply(objects.map(({ peer }) => peer));
+    return onBoth(say, (network, own) => reachWithoutAgent(run, network, own));
+  });
 }

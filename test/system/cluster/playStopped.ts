@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
 import { clusterNames } from "./clusterSettings.ts";
 import type { Status } from "../../../cli/status/Status.ts";
-import { drainObjects } from "./drainObjects.ts";
+import { drainObjects, withSettings } from "./drainObjects.ts";
 import { installChart } from "./installChart.ts";
 import { isReady, NetworkWatch } from "./NetworkWatch.ts";
 import { cli, until } from "./playDrain.ts";
@@ -48,12 +48,12 @@ async function awaitVoting({ cluster }: Run, count: number): Promise<number> {
   return watch.ledger;
 }
 
-function patch({ cluster }: Run, object: string, change: object): Promise<string> {
-  return cluster.kubectl("patch", object, "-n", namespace, "--type=merge", "-p", JSON.stringify(change));
+function patch({ cluster }: Run, spec: object): Promise<string> {
+  return cluster.kubectl("patch", "statefulset/v", "-n", namespace, "-p", JSON.stringify({ spec }));
 }
 
 async function scaleOneAway(run: Run, say: Say): Promise<undefined> {
-  await patch(run, "statefulset/v", { spec: { replicas: 3 } });
+  await patch(run, { replicas: 3 });
   await until("status knows that the network can spare none", 120_000, async () =>
     /spare (none|0)/.test((await stellarPeers(`status -n ${namespace}`)).stdout),
   );
@@ -63,7 +63,7 @@ async function scaleOneAway(run: Run, say: Say): Promise<undefined> {
   );
   assert.equal(await run.cluster.evict(namespace, "v-0"), false);
   say(`the budget refuses the eviction of v-0; ledger ${await awaitVoting(run, 3)}`);
-  await patch(run, "statefulset/v", { spec: { replicas: 4 } });
+  await patch(run, { replicas: 4 });
   return undefined;
 }
 
@@ -73,19 +73,23 @@ async function breakAndRepair(run: Run, say: Say): Promise<undefined> {
   // From 1.37, a RollingUpdate replaces all these pods by itself.
   const { minor } = await cluster.get<{ readonly minor: string }>("/version");
   const type = Number.parseInt(minor, 10) <= 34 ? "RollingUpdate" : "OnDelete";
-  await patch(run, "statefulset/v", { spec: { updateStrategy: { type, rollingUpdate: null } } });
-  const { data } = await cluster.get<{ readonly data: Record<string, string> }>(
-    `/api/v1/namespaces/${namespace}/secrets/validator-configs`,
+  const script = await cluster.kubectl(
+    "get",
+    "statefulset/v",
+    "-n",
+    namespace,
+    "-o",
+    "jsonpath={.spec.template.spec.containers[0].command[2]}",
   );
-  const wrong = Object.entries(data).map(
-    ([file, text]) => [file, btoa(`PREFERRED_PEERS_ONLY=true\n${atob(text)}`)] as const,
-  );
-  await patch(run, "secret/validator-configs", { data: Object.fromEntries(wrong) });
+  const configure = (setting: string, strategy: string): Promise<string> => {
+    const containers = [{ name: "core", command: ["sh", "-ec", withSettings(script, [setting])] }];
+    return patch(run, { updateStrategy: { type: strategy }, template: { spec: { containers } } });
+  };
+  await configure("PREFERRED_PEERS_ONLY=true", "OnDelete");
   await cluster.kubectl("delete", "pods", "--all", "-n", namespace);
   await awaitFinding("network-stopped");
   say(`Kubernetes 1.${minor}, ${type}: PREFERRED_PEERS_ONLY has stopped the network after ledger ${before}`);
-  await patch(run, "secret/validator-configs", { data });
-  await cluster.kubectl("rollout", "restart", "statefulset/v", "-n", namespace);
+  await configure("PREFERRED_PEERS_ONLY=false", type);
   const command = await awaitFinding("update-stuck");
   await show(`status -n ${namespace}`, say);
   assert.match(
@@ -108,7 +112,6 @@ export async function playStopped(run: Run): Promise<void> {
     await cluster.apply([namespaceObject(namespace, true)]);
     await installChart(cluster, { networkPolicy: false });
     await cluster.apply((await drainObjects(network, core, 0)).validators);
-    await patch(run, "pdb/validators", { spec: { maxUnavailable: null, minAvailable: 3 } });
     await awaitVoting(run, 4);
     return undefined;
   });

@@ -10,15 +10,22 @@ describe("the settings of a run on a cluster", () => {
       load: ["kind", "load", "docker-image"],
       build: ["docker", "build"],
       coreImage: undefined,
+      nextCoreImage: undefined,
     });
   });
 
   it("take another builder and a real Core", () => {
-    const read = readClusterSettings({ ...complete, E2E_BUILD: "buildah bud", E2E_CORE_IMAGE: "core:27" });
+    const read = readClusterSettings({
+      ...complete,
+      E2E_BUILD: "buildah bud",
+      E2E_CORE_IMAGE: "core:27",
+      E2E_NEXT_CORE_IMAGE: "core:28",
+    });
     assert.deepEqual(read, {
       load: ["kind", "load", "docker-image"],
       build: ["buildah", "bud"],
       coreImage: "core:27",
+      nextCoreImage: "core:28",
     });
   });
 

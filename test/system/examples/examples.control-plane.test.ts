@@ -9,6 +9,7 @@ import { parseInjectionSettings } from "../../../lib/inject/injectionSettings.ts
 import { planInjection } from "../../../lib/inject/planInjection.ts";
 import { runTool } from "../../../testkit/api/control-plane/startControlPlane.ts";
 import { useControlPlane } from "../../../testkit/api/control-plane/useControlPlane.ts";
+import { parsePrivateNetwork, printPrivateNetwork } from "../../../testkit/fixtures/printPrivateNetwork.ts";
 import { eventually, patience } from "../../../testkit/time/eventually.ts";
 import { patchPod } from "../../lib/inject/patchPod.ts";
 import { gitopsDefinitions } from "./definitions.ts";
@@ -130,6 +131,43 @@ describe("the examples on a real API server", { skip: plane.skip }, () => {
     for (const namespace of ["argocd", "flux-system"]) await kubectl(["create", "namespace", namespace]);
     // Several examples use its namespace.
     for (const example of examples) if (example.file.endsWith("/namespace.yaml")) await apply(example);
+  });
+
+  describe("private-network.ts", () => {
+    it("is accepted in a namespace whose name looks like a number, and its pods are injected", async () => {
+      const manifests = await printPrivateNetwork("7", "2026");
+      await plane.kubectl(["create", "--warnings-as-errors", "-f", "-"], manifests);
+      await kubectl(["create", "serviceaccount", "default", "-n", "2026"]);
+      await kubectl(["label", "namespace", "2026", "pod-security.kubernetes.io/enforce=restricted"]);
+      const [, , , , set] = parsePrivateNetwork(manifests);
+      const [pod = assert.fail()] = podsOf(await stored(set));
+      const decision = await decide(pod, newest);
+      assert.equal(outcome(decision), "container");
+      await createInjected(pod, decision);
+    });
+
+    for (const verb of ["create", "apply", "apply --server-side --force-conflicts", "replace"])
+      it(`keeps its keys and validators if a second run goes to kubectl ${verb}`, async () => {
+        const namespace = verb.replaceAll(" ", "");
+        const read = (): Promise<string> =>
+          kubectl([
+            "get",
+            "secrets,statefulsets",
+            "-n",
+            namespace,
+            "-o",
+            "jsonpath={.items[*].data}{.items[*].spec}",
+          ]);
+        await plane.kubectl(["create", "-f", "-"], await printPrivateNetwork("7", namespace));
+        const first = await read();
+        assert.match(first, /validator-6.*NETWORK_PASSPHRASE/);
+        const second = await printPrivateNetwork("4", namespace);
+        await assert.rejects(
+          plane.kubectl([...verb.split(" "), "-f", "-"], second),
+          /"seeds" (already exists|is invalid)/,
+        );
+        assert.equal(await read(), first);
+      });
   });
 
   for (const example of examples) {

@@ -1,11 +1,9 @@
 import assert from "node:assert/strict";
-import { createPrivateKey, createPublicKey } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import { it } from "node:test";
 import { parseAllDocuments } from "yaml";
-import { encodeStrkey } from "../../../agent/core/strkey.ts";
 import { coreConfiguration } from "../../../testkit/core/real/coreConfiguration.ts";
-import { decodeSeed } from "../../../testkit/core/real/decodeSeed.ts";
+import { publicKeyOf } from "./publicKeyOf.ts";
 
 interface Secret {
   readonly kind: string;
@@ -54,10 +52,7 @@ it("the validators for trying out are configured as the private networks of real
   assert.deepEqual([...all.keys()], ["alpha", "beta", "gamma", "delta"]);
   const identities = [...all].map(([name, text]) => {
     const seed = /^NODE_SEED="(S\w+) /m.exec(text)?.[1] ?? "";
-    const pkcs8 = Buffer.concat([Buffer.from("302e020100300506032b657004220420", "hex"), decodeSeed(seed)]);
-    const key = createPrivateKey({ key: pkcs8, format: "der", type: "pkcs8" });
-    const { x = "" } = createPublicKey(key).export({ format: "jwk" });
-    return { name, seed, publicKey: encodeStrkey("publicKey", Buffer.from(x, "base64url")) };
+    return { name, seed, publicKey: publicKeyOf(seed) };
   });
   // Only tests must stay off the network; the examples keep Core's check of its clock. Only the examples have archives.
   for (const identity of identities)
