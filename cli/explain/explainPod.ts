@@ -17,6 +17,7 @@ import { sideBySideFindings } from "../cluster/sideBySideFindings.ts";
 import { type Finding, notVisible, sortFindings } from "../findings/Finding.ts";
 import { historyFinding } from "./historyFinding.ts";
 import { injectedFindings, readInjectedAgent } from "./injectedFindings.ts";
+import { inTurn } from "../findings/safeChanges.ts";
 import { nextSteps, restartAdvice } from "./nextSteps.ts";
 import type { PodObservation } from "./observePods.ts";
 import type { Explanation } from "./renderExplanation.ts";
@@ -100,7 +101,7 @@ function selectionFindings(
       severity: "problem",
       code: "pod-not-selected",
       detail: `${where} pod: ${describeSelector(objectSelector)}`,
-      action: "label the pod's template to match, or change the chart's webhook.objectSelector",
+      action: `change the chart's webhook.objectSelector; or, ${inTurn("label the pod's template to match")}`,
     },
   ];
 }

@@ -7,6 +7,7 @@ import type { InjectionSettings } from "../../lib/inject/injectionSettings.ts";
 import { readPod } from "../../lib/inject/readPod.ts";
 import { findValidatorObstacle } from "../cluster/podObstacles.ts";
 import type { Finding } from "../findings/Finding.ts";
+import { inTurn } from "../findings/safeChanges.ts";
 import { nextSteps, upgradeAdvice } from "./nextSteps.ts";
 
 interface InjectedAgent {
@@ -41,7 +42,7 @@ function addressFindings(pod: ClusterPod): readonly Finding[] {
       severity: "problem",
       code: "pod-ipv6-only",
       detail: `its pod has only ${addresses.join(", ")}, and Core dials IPv4 only: on a cluster without IPv4 no validator can be listed`,
-      action: `give pods IPv4 addresses, too (dual-stack), or set the annotation ${annotations.advertiseAddress} to an IPv4 address`,
+      action: `give pods IPv4 addresses, too (dual-stack); or, ${inTurn(`set the annotation ${annotations.advertiseAddress} to an IPv4 address`)}`,
     },
   ];
 }

@@ -12,7 +12,6 @@ import { seenItems } from "../cluster/observe.ts";
 import { isInjected } from "../cluster/podContainers.ts";
 import { nextSteps, restartAdvice, upgradeAdvice } from "../explain/nextSteps.ts";
 import type { Finding } from "../findings/Finding.ts";
-import { inTurn } from "../findings/safeChanges.ts";
 import { labelsOfNamespace } from "./labelFindings.ts";
 import type { StatusObservation } from "./StatusObservation.ts";
 
@@ -42,7 +41,7 @@ function bareFinding(pod: ClusterPod, release: Installation | undefined): Findin
     return {
       ...found,
       detail: `${key}: ${decision.reason}: ${decision.detail}`,
-      action: nextSteps[decision.reason] && inTurn(nextSteps[decision.reason]),
+      action: nextSteps[decision.reason],
     };
   return {
     ...found,

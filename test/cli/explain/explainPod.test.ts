@@ -202,8 +202,8 @@ describe("a pod without an agent", () => {
       action([{ kind: "ReplicaSet", name: "core-1", controller: true }]),
       /^kubectl stellar-peers rollout --restart -n validators;/,
     );
-    assert.match(action([]), /^delete pod core-0 and create it again/);
-    assert.match(action([{ kind: "StatefulSet", name: "x", controller: false }]), /^delete pod/);
+    assert.match(action([]), /^one validator at a time, .*delete pod core-0 and create it again/);
+    assert.match(action([{ kind: "StatefulSet", name: "x", controller: false }]), /, delete pod/);
   });
 });
 
@@ -343,7 +343,7 @@ it("people read the verdict first, then each finding and what to do", () => {
     `Pod validators/core-0: not injected: namespace-not-enabled
   problem namespace-not-enabled: no label on its namespace enables injection
     label peer-discovery.stellar.org/injection on namespace validators is missing
-    what to do: kubectl label --overwrite namespace validators peer-discovery.stellar.org/injection=enabled, then delete pod core-0 and create it again: it has no controller
+    what to do: kubectl label --overwrite namespace validators peer-discovery.stellar.org/injection=enabled, then one validator at a time, while the others are synced, delete pod core-0 and create it again: it has no controller
     learn more: kubectl stellar-peers help namespace-not-enabled (docs/reference.md#why-a-pod-gets-no-agent)
 `,
   );

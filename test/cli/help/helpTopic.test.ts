@@ -25,7 +25,10 @@ describe("help", () => {
 
   it("gives a skip reason its own row of the reference, and the fix", () => {
     const text = helpTopic("windows-pod", topics) ?? "";
-    assert.match(text, /Linux only\.\n\nwhat to do: run the validator on a Linux node/);
+    assert.match(
+      text,
+      /Linux only\.\n\nwhat to do: one validator at a time, .*run the validator on a Linux node/,
+    );
     assert.doesNotMatch(text, /mirror/);
   });
 
