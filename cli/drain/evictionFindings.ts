@@ -1,6 +1,7 @@
 import { annotations } from "../../lib/contract/names.ts";
+import { isOperatorsPod } from "../../lib/contract/operatorHelpers.ts";
 import type { Finding } from "../findings/Finding.ts";
-import { inTurn } from "../findings/safeChanges.ts";
+import { inTurn, moveOffNode } from "../findings/safeChanges.ts";
 import type { Allowance } from "../network/Margin.ts";
 import { isMissing } from "../network/Network.ts";
 import { listSome } from "../status/plainWords.ts";
@@ -25,8 +26,7 @@ interface Leak {
   readonly action: string;
 }
 
-const moveFirst =
-  "before each drain, cordon the node and run: kubectl stellar-peers rollout --restart --node NODE --disable-eviction";
+const moveFirst = `${moveOffNode} --disable-eviction`;
 
 const growthAdvice = "add validators or lower the threshold; a budget could only block the drain";
 
@@ -130,7 +130,15 @@ function unsafeFindings(given: Evictions): Finding[] {
   if (!loss) return [];
   const faults: Omit<Leak, "members">[] = [];
   const lax = lossWith("now", []) && listSome(coverage.filter(isOpen).map(describeCoverage));
-  if (lax && whole.spare === 0) faults.push({ reason: lax, action: growthAdvice });
+  const exposed = coverage
+    .flatMap((one) => (one.budgets.length === 0 ? one.members : []))
+    .filter(({ pod }) => isOperatorsPod(pod));
+  if (lax && exposed.length > 0)
+    faults.push({
+      reason: `no PodDisruptionBudget selects ${listMembers(exposed)}, and the operator starts to evict them as soon as their node is cordoned`,
+      action: `give the operator the rights to create its budgets, as in examples/operator/rights.yaml; ${whole.spare === 0 ? growthAdvice : moveFirst}`,
+    });
+  else if (lax && whole.spare === 0) faults.push({ reason: lax, action: growthAdvice });
   else if (lax) faults.push(...findLeaks(given, members), { reason: lax, action: adviseBudgets(given) });
   else faults.push(...leaks);
   if (faults.length === 0)

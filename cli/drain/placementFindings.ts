@@ -1,3 +1,4 @@
+import { isOperatorsPod } from "../../lib/contract/operatorHelpers.ts";
 import type { KubeObject } from "../../lib/kube/KubeObject.ts";
 import type { Finding } from "../findings/Finding.ts";
 import { type Observed, seenItems } from "../cluster/observe.ts";
@@ -21,7 +22,8 @@ function adviseSpreading(
     held.every(({ pod }) =>
       pod.spec?.topologySpreadConstraints?.some(({ topologyKey }) => topologyKey === key),
     );
-  if (lacksZones && has(zoneLabel))
+  // The operator's constraints can't be removed, and its anti-affinity spreads pods without zones, too.
+  if (lacksZones && has(zoneLabel) && !held.every(({ pod }) => isOperatorsPod(pod)))
     return inTurn(
       `remove the constraint on ${zoneLabel}, which turns off all spreading on nodes without that label`,
     );

@@ -6,14 +6,14 @@ import { findReadinessObstacle } from "../../lib/inject/readiness.ts";
 import { isInjected } from "../cluster/podContainers.ts";
 import type { Finding } from "../findings/Finding.ts";
 import { membersOf, type Workload } from "../rollout/observeOwner.ts";
-import { inTurn, listManagers } from "../findings/safeChanges.ts";
+import { inTurn, listManagers, moveOffNode } from "../findings/safeChanges.ts";
 import type { Network } from "../network/Network.ts";
 import { followsCore } from "./observeDrain.ts";
 
 const obstacles = {
   mesh: {
     why: "its mesh's proxy would refuse the kubelet",
-    action: `${inTurn("give Core's container a readiness probe for /core/healthz on the agent's port")}; or before each drain, cordon the node and run: kubectl stellar-peers rollout --restart --node NODE`,
+    action: `${inTurn("give Core's container a readiness probe for /core/healthz on the agent's port")}; or ${moveOffNode}`,
   },
   "earlier-agent": {
     why: "agents before 0.4.0 lack /core/healthz",

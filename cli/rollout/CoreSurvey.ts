@@ -38,16 +38,20 @@ export class CoreSurvey {
     const { namespace, targets } = this.#options;
     const listed = await listValidators(context, { namespace });
     const pods = listed.filter((pod) => targets.some((target) => mayShareNetwork(target, pod)));
-    const validators = await mapConcurrently(pods, concurrency, async (pod) => ({
-      name: objectKey(pod),
-      pod,
-      core: await this.#ask(pod, context),
-    }));
+    const validators = await this.askEach(pods, context);
     for (const { core, name } of validators)
       if (core.state === "answers")
         getOrInsert(this.#names, core.report.network, () => new Map()).set(core.report.key, name);
     const heardSince = this.#noteChanges(validators);
     return { now: context.clock.now(), validators, heardSince, names: this.#names };
+  }
+
+  async askEach(pods: readonly ClusterPod[], context: RolloutContext): Promise<readonly Validator[]> {
+    return mapConcurrently(pods, concurrency, async (pod) => ({
+      name: objectKey(pod),
+      pod,
+      core: await this.#ask(pod, context),
+    }));
   }
 
   #noteChanges(validators: readonly Validator[]): Survey["heardSince"] {

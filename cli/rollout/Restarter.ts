@@ -16,10 +16,11 @@ import {
   type TurnDecision,
   withoutSkipped,
 } from "./decideTurn.ts";
+import { controllerReference } from "./observeOwner.ts";
 import type { RestartStep } from "./planRollout.ts";
 import { requestRemoval } from "./rehearseRestart.ts";
 import { graceMs, readAnswer, rehearseRemoval, type RestartOptions } from "./removePod.ts";
-import { isDown, isStranded, startGraceMs } from "./returning.ts";
+import { isDown, isStranded, isVoting, startGraceMs } from "./returning.ts";
 import type { RolloutContext } from "./RolloutApi.ts";
 import { type Check, waitFor, type Waiting } from "./waitFor.ts";
 
@@ -62,6 +63,8 @@ function describeRemoval(
 export class Restarter {
   readonly #options: RestarterOptions;
   readonly #pending: Set<RestartStep>;
+  /** The uids of the controllers of the planned pods, whose replacements may have other names. */
+  readonly #controllers: ReadonlySet<string | undefined>;
   /** Removals whose pods are not back. A request that got no response may have taken effect. */
   readonly #open = new Map<RestartStep, Removal>();
   readonly #backUnready = new Set<string>();
@@ -70,6 +73,7 @@ export class Restarter {
   constructor(steps: readonly RestartStep[], options: RestarterOptions) {
     this.#options = { ...options, backUnready: this.#backUnready };
     this.#pending = new Set(steps);
+    this.#controllers = new Set(steps.map(({ pod }) => controllerReference(pod)?.uid));
   }
 
   /** @throws CommandError with the reason for stopping */
@@ -83,16 +87,20 @@ export class Restarter {
     for (const removal of stalled) await this.#awaitReturn(removal, context);
   }
 
-  /** The pods that did not serve when it last looked, with those that it has removed since; undefined before it looks. */
+  /**
+   * The pods of the restarted networks that did not serve when it last looked, with those that it has removed since;
+   * undefined before it looks.
+   */
   get down(): readonly string[] | undefined {
     const survey = this.#latest;
     if (!survey) return undefined;
     const removed = [...this.#open.values()].map((one) => (findReplacement(one, survey) ?? one.step).name);
-    const serves = (one: Validator): boolean =>
-      this.#backUnready.has(one.name) ? isUp(one) : !isDown(one, survey);
-    return [
-      ...new Set([...removed, ...survey.validators.filter((one) => !serves(one)).map(({ name }) => name)]),
-    ];
+    const { validators } = survey;
+    const targets = validators.filter(({ pod }) => this.#controllers.has(controllerReference(pod)?.uid));
+    const down = validators.filter((one) => !isVoting(one) && isDown(one, survey));
+    const matters = (one: Validator): boolean =>
+      targets.some((target) => target === one || neighborsOf(target, survey).includes(one));
+    return [...new Set([...removed, ...down.filter(matters).map(({ name }) => name)])];
   }
 
   async #survey(context: RolloutContext): Promise<Survey> {

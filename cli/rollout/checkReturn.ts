@@ -74,7 +74,7 @@ export async function checkNewPod(
   const { core, name, pod } = validator;
   if (step.leaves !== undefined && pod.spec?.nodeName === step.leaves)
     throw new CommandError(
-      `${name}: the new pod is on node ${step.leaves} again; check that the node is still cordoned, and that the pod does not tolerate node.kubernetes.io/unschedulable`,
+      `${name}: the new pod is on node ${step.leaves} again; check that the node is still cordoned or tainted, and that the pod does not tolerate its taints`,
     );
   if (!step.getsAgent) return { done: validator };
   const explain = `see why with: kubectl stellar-peers explain ${name}`;

@@ -1,6 +1,7 @@
 /** What `--node` adds to a rollout: the new pods must start on other nodes. */
 import type { V1Node } from "@kubernetes/client-node";
-import type { KubeObject, Wire } from "../../lib/kube/KubeObject.ts";
+import { isOperatorsPod } from "../../lib/contract/operatorHelpers.ts";
+import type { ClusterPod, KubeObject, Wire } from "../../lib/kube/KubeObject.ts";
 import { observe } from "../cluster/observe.ts";
 import { CommandError } from "../command/CommandError.ts";
 import { rightsError } from "./checkRights.ts";
@@ -10,6 +11,12 @@ import type { RolloutContext } from "./RolloutApi.ts";
 type ClusterNode = KubeObject & Wire<V1Node>;
 
 const hostnameLabel = "kubernetes.io/hostname";
+
+/**
+ * Keeps new pods off a node, as a cordon does. The operator ignores it, whereas it evicts its pods from a cordoned
+ * node unless budgets refuse that (run with Stellar-K8s 76a25f3).
+ */
+const leaveTaint = "stellar-validators-leave:NoSchedule";
 
 /** A misspelled node is an error, not a rollout with nothing to do. @throws CommandError */
 export async function readNode(name: string, { api, signal }: RolloutContext): Promise<ClusterNode> {
@@ -37,12 +44,20 @@ function isPinned({ candidate: { owner, replacement } }: RestartStep, { metadata
   );
 }
 
-/** Why these restarts would not empty the node. */
-export function findNodeRefusal(node: ClusterNode, restarts: readonly RestartStep[]): string | undefined {
+/** Why these restarts would not empty the node. `validators` include those that are out of scope. */
+export function findNodeRefusal(
+  node: ClusterNode,
+  restarts: readonly RestartStep[],
+  validators: readonly ClusterPod[],
+): string | undefined {
   const { name } = node.metadata;
   const pinned = restarts.find((step) => isPinned(step, node));
   if (pinned)
     return `nothing was changed; --skip leaves a pod out. ${pinned.name}: its template ties it to node ${name}`;
-  if (node.spec?.unschedulable || restarts.length === 0) return undefined;
-  return `nothing was changed, because new pods could start on node ${name} again; first run: kubectl cordon ${name}`;
+  const isTainted = node.spec?.taints?.some(({ key, effect }) => `${key}:${effect}` === leaveTaint);
+  if (node.spec?.unschedulable || isTainted || restarts.length === 0) return undefined;
+  const advice = validators.some((pod) => pod.spec?.nodeName === name && isOperatorsPod(pod))
+    ? `a cordon makes the operator try to evict all its pods there, so first run: kubectl taint node ${name} ${leaveTaint}`
+    : `first run: kubectl cordon ${name}`;
+  return `nothing was changed, because new pods could start on node ${name} again; ${advice}`;
 }

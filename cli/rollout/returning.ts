@@ -7,6 +7,7 @@ import { statusOf } from "../cluster/podContainers.ts";
 import type { Survey, Validator } from "../network/Survey.ts";
 import { describeState, isStalled, isUp, neighborsOf, stalledAfterSeconds } from "./decideRestart.ts";
 import { ownContainers } from "./describeRestart.ts";
+import { isMeantToVote } from "./validatorPods.ts";
 
 /** Milliseconds that a new Core may take to prepare its database before it listens. */
 export const startGraceMs = 600_000;
@@ -56,6 +57,11 @@ export function isStranded(validator: Validator, survey: Survey): boolean {
   const network = [validator, ...neighborsOf(validator, survey)];
   const isNew = survey.now - Date.parse(core.report.startedOn) < stalledAfterSeconds * 1_000;
   return !isNew && !network.some(isUp) && isStalled(network);
+}
+
+/** True if a validator's Core closes ledgers. Its pod need not be Ready: those of the operator never are. */
+export function isVoting(validator: Validator): boolean {
+  return isMeantToVote(validator.pod) && isUp(validator);
 }
 
 /** Why a pod does not serve. */

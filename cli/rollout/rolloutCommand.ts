@@ -28,7 +28,8 @@ Usage: kubectl stellar-peers rollout [--restart[=outdated|all]] [-n NAMESPACE] [
       --restart=outdated      Also restart pods whose StatefulSet has a new template, and has OnDelete or is stuck.
       --restart=all           Restart every validator.
       --created-before TIME   With --restart=all, only pods created before TIME, such as 2026-01-31T12:00:00Z.
-      --node NODE             With --restart, move all validators off this cordoned node, and change no other pod.
+      --node NODE             With --restart, move all validators off this node, and change no other pod.
+                              Run it before you cordon: it says whether the node needs a cordon or a taint.
       --skip POD              Neither change this pod nor wait for it. Every other check stays. May be repeated.
       --dry-run               Print the plan, rehearse it on the server, check your rights, and change nothing.
   -y, --yes                   Do not ask before acting.

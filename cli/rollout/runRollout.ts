@@ -15,6 +15,7 @@ import type { PlanOptions, RestartStep, Step, UpgradeStep } from "./planRollout.
 import { rehearsePlan } from "./rehearsePlan.ts";
 import type { RestartOptions } from "./removePod.ts";
 import { Restarter } from "./Restarter.ts";
+import { isVoting } from "./returning.ts";
 import type { RolloutContext } from "./RolloutApi.ts";
 import { countPods, type PodReport, renderPlan, type RolloutReport } from "./RolloutReport.ts";
 import { upgradeInPlace } from "./upgradeInPlace.ts";
@@ -41,6 +42,8 @@ export interface RolloutOptions
 /** A rehearsed plan. */
 interface Plan {
   readonly candidates: readonly Candidate[];
+  /** The candidates that did not serve, as `namespace/pod`. */
+  readonly down: readonly string[];
   readonly upgrades: readonly UpgradeStep[];
   readonly restarts: readonly RestartStep[];
   /** What is reported about each step. The run updates it. */
@@ -69,6 +72,17 @@ function findRefusedRestart(rows: readonly PodReport[]): string | undefined {
   const [first, ...others] = rows.filter(({ refusal }) => refusal !== undefined);
   const more = others.length > 0 ? ` (and ${countPods(others.length)} more)` : "";
   return first && `nothing was changed; --skip leaves a pod out. ${first.pod}${more}: ${first.refusal}`;
+}
+
+/** Only its Core can tell whether an unready pod is down. */
+async function findDown(
+  candidates: readonly Candidate[],
+  survey: CoreSurvey,
+  context: RolloutContext,
+): Promise<readonly string[]> {
+  const unready = candidates.map(({ pod }) => pod).filter((pod) => isTerminating(pod) || !isReady(pod));
+  const asked = await survey.askEach(unready, context);
+  return asked.filter((one) => !isVoting(one)).map(({ name }) => name);
 }
 
 /** Rehearses the plan, prints it, and checks all that could stop it halfway. Changes nothing. */
@@ -104,19 +118,28 @@ async function makePlan(options: RolloutOptions, fleet: FleetScope, context: Rol
   const counted = pods.filter((pod) => !skipped.has(objectKey(pod)));
   const refusal =
     findRefusedRestart([...rows.values()]) ??
-    (node && findNodeRefusal(node, restarts)) ??
+    (node && findNodeRefusal(node, restarts, pods)) ??
     findFailingImage(upgrades, counted, context.clock.now()) ??
     (await findUnreachableAgent(upgrades, context)) ??
     (first && (await findUnreachableFleet(first, context)));
-  return { candidates, upgrades, restarts, rows, rules, survey, leaseNamespace, node: options.node, refusal };
+  const down = await findDown(candidates, survey, context);
+  return {
+    candidates,
+    down,
+    upgrades,
+    restarts,
+    rows,
+    rules,
+    survey,
+    leaseNamespace,
+    node: options.node,
+    refusal,
+  };
 }
 
 /** The pods that were down when the plan was made, and that the run has not brought back. */
-function downBefore({ candidates, rows }: Plan): readonly string[] {
+function downBefore({ down, rows }: Plan): readonly string[] {
   const done = new Set([...rows.values()].filter(({ result }) => result === "done").map(({ pod }) => pod));
-  const down = candidates
-    .filter(({ pod }) => isTerminating(pod) || !isReady(pod))
-    .map(({ pod }) => objectKey(pod));
   return down.filter((name) => !done.has(name));
 }
 

@@ -2,6 +2,14 @@
  * The pods that the operator runs beside a StellarNode's validator. They have its labels, and are no validators
  * (Stellar-K8s 7397825, read_pool.rs and oci_snapshot.rs).
  */
+import { labels } from "./names.ts";
+
+/** True for any pod of a StellarNode, also its validator's (resources.rs, standard_labels). */
+export function isOperatorsPod(pod: {
+  readonly metadata: { readonly labels?: Readonly<Record<string, string>> };
+}): boolean {
+  return pod.metadata.labels?.[labels.managedBy] === "stellar-operator";
+}
 
 const readReplica = /^(.+)-read-\d+$/;
 

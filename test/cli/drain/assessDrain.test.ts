@@ -17,6 +17,10 @@ import { drainFleet, seen, validator } from "./drainFleet.ts";
 const letters = ["a", "b", "c", "d"];
 const threeOfFour = of(3, ...letters);
 const four = letters.map((name) => validator(name));
+const operators = four.map(({ metadata, ...pod }) => ({
+  ...pod,
+  metadata: { ...metadata, labels: { ...metadata.labels, [labels.managedBy]: "stellar-operator" } },
+}));
 
 function budget(name: string, spec: object, metadata: object = {}): Budget {
   const own = { namespace: "stellar", name, ...metadata };
@@ -112,6 +116,28 @@ describe("four validators that need three", () => {
     const { found, text } = assess(drainFleet(four, threeOfFour, { budgets: seen(...own) }));
     assert.deepEqual(found, ["blocked", "drain-blocked"]);
     assert.match(text, /the operator's budgets.*rollout --restart --node NODE --disable-eviction$/);
+    assert.match(text, /before each cordon or drain, run/);
+  });
+
+  it("get no budget in place of the operator's missing ones, but a warning of its evictions", () => {
+    const { found, text } = assess(drainFleet(operators, threeOfFour));
+    assert.deepEqual(found, ["unsafe", "drain-unsafe"]);
+    assert.match(text, /the operator starts to evict them as soon as their node is cordoned.*rights\.yaml/);
+    assert.doesNotMatch(text, /kubectl apply/);
+  });
+
+  it("are not told to remove a constraint that the operator sets", () => {
+    const topologySpreadConstraints = ["kubernetes.io/hostname", zoneLabel].map((topologyKey) => ({
+      topologyKey,
+      maxSkew: 1,
+      whenUnsatisfiable: "ScheduleAnyway",
+    }));
+    const pods = operators.map((pod) => ({
+      ...pod,
+      spec: { containers: [], ...pod.spec, nodeName: "one", topologySpreadConstraints },
+    }));
+    const nodes = seen({ apiVersion: "v1", kind: "Node", metadata: { name: "one" } });
+    assert.match(assess(drainFleet(pods, threeOfFour, { nodes })).text, /node one holds.*so add nodes/);
   });
 
   it("in two namespaces get budgets that hold a drain, since each would allow an eviction", () => {

@@ -5,14 +5,14 @@ import { interruptedAt, printedCommand, CoresInRollout } from "./CoresInRollout.
 const move = "--yes --restart --node old";
 
 /** All validators but the last two run on the node `old`. New pods start on `new`. */
-async function open(letters: string, { unschedulable = true } = {}): Promise<CoresInRollout> {
+async function open(letters: string, spec: object = { unschedulable: true }): Promise<CoresInRollout> {
   const schedule = (pod: string) => (letters.slice(-2).includes(pod.charAt(0)) ? "new" : "old");
   const scene = await CoresInRollout.open(letters, { schedule });
   await scene.cluster.add({
     apiVersion: "v1",
     kind: "Node",
     metadata: { name: "old" },
-    spec: { unschedulable },
+    spec,
   });
   scene.cluster.schedule = () => "new";
   return scene;
@@ -58,6 +58,35 @@ describe("rollout --restart --node", () => {
     await scene.cluster.changeTemplate("b", { spec: { nodeSelector: { "kubernetes.io/hostname": "old" } } });
     assert.match((await scene.run(move)).error, /stellar\/b-0: its template ties it to node old/);
     assert.deepEqual(scene.cluster.history, []);
+  });
+
+  it("asks for a taint where a cordon would make the operator evict, also for pods out of scope", async () => {
+    const labels = {
+      "stellar.org/node-type": "Validator",
+      "app.kubernetes.io/managed-by": "stellar-operator",
+    };
+    const scene = await open("abcd", {});
+    scene.cluster.schedule = () => "old";
+    await scene.cluster.addValidator("e", { labels });
+    await scene.clock.advance(60_000);
+    for (const line of [move, `${move} -l !app.kubernetes.io/managed-by`])
+      assert.match(
+        (await scene.run(line)).error,
+        /first run: kubectl taint node old stellar-validators-leave:NoSchedule$/,
+      );
+    assert.deepEqual(scene.cluster.history, []);
+  });
+
+  it("accepts that taint for a cordon, and no other", async () => {
+    for (const [key, effect, moved] of [
+      ["stellar-validators-leave", "NoSchedule", 2],
+      ["stellar-validators-leave", "PreferNoSchedule", 0],
+      ["dedicated", "NoSchedule", 0],
+    ] as const) {
+      const scene = await open("abcd", { taints: [{ key, effect }] });
+      await scene.run(move);
+      assert.equal(scene.cluster.history.length, moved, `${key}:${effect}`);
+    }
   });
 
   it("stops if a new pod starts on the node again", async () => {

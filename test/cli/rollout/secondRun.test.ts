@@ -89,6 +89,16 @@ describe("after Ctrl-C", () => {
     assert.deepEqual([(await scene.run(printedCommand(first))).error, scene.mostStopped], ["", 1]);
   });
 
+  it("a run names no pod of another network as down", async () => {
+    const scene = await CoresInRollout.open("abcd");
+    scene.core("x-0", { passphrase: "other", quorumMember: false });
+    await scene.cluster.addValidator("x", {
+      labels: { "stellar.org/node-type": "Validator", other: "true" },
+    });
+    await scene.clock.advance(660_000);
+    assert.match((await scene.run("--yes --restart=all -l !other")).output, /4 restarted\.\n$/);
+  });
+
   it("a run with nothing to do names the pod that is still down", async () => {
     const scene = await CoresInRollout.open("abcd");
     await scene.cluster.crash("d-0");

@@ -147,6 +147,17 @@ describe("pods that are never Ready beside a voting Core", () => {
       assert.match(output, /a-0: back: .*heard by 3 of 3; not Ready, like the old pod[^]*4 restarted\.\n$/);
     });
 
+  it("are not called down, unlike a pod whose Core has crashed", async () => {
+    for (const line of ["", "--restart=all --dry-run", "--yes --restart=all --skip=b-0 --skip=g-0"]) {
+      const scene = await CoresInRollout.open("abcdefg");
+      for (const letter of "ab") await scene.cluster.failProbe(`${letter}-0`);
+      scene.broken.add("g-0");
+      await scene.cluster.crash("g-0");
+      await scene.clock.advance(660_000);
+      assert.match((await scene.run(line)).output, /\nStill down: stellar\/g-0\n$/, line);
+    }
+  });
+
   it("get the template that their StatefulSets hold back, as the operator's do", async () => {
     const scene = await CoresInRollout.open("abcd");
     for (const letter of "abcd") {

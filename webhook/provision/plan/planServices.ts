@@ -1,4 +1,5 @@
 import { labels, names } from "../../../lib/contract/names.ts";
+import { isOperatorsPod } from "../../../lib/contract/operatorHelpers.ts";
 import { compareText } from "../../../lib/contract/Peer.ts";
 import {
   isPortLabel,
@@ -25,11 +26,6 @@ const usualSelector: Selector = { [labels.nodeType]: "Validator" };
  * getConnectServiceRegistrations), and users in its mesh have their own.
  */
 const consulIgnores = "consul.hashicorp.com/service-ignore";
-
-/** Stellar-K8s 7397825, resources.rs, standard_labels. */
-function isOperators({ metadata }: ClusterPod): boolean {
-  return metadata.labels?.[labels.managedBy] === "stellar-operator";
-}
 
 /** The selectors for a pod with these labels: one for its address, and one more if it states a network. */
 function selectorsFor(own: Selector = {}): readonly Selector[] {
@@ -95,7 +91,7 @@ function addressContent(
     port: corePortsOf(pod, settings).corePeerPort,
   });
   const before = present?.spec?.ports?.[0];
-  const operators = pods.filter(isOperators);
+  const operators = pods.filter(isOperatorsPod);
   const name = operators.length > 0 || before?.name === "peer" ? "peer" : provisionedPortName;
   const port =
     choosePort((operators.length > 0 ? operators : pods).map(portOf), before?.port) ?? settings.corePeerPort;

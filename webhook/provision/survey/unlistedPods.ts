@@ -1,5 +1,4 @@
-import { labels } from "../../../lib/contract/names.ts";
-import { isHelperName } from "../../../lib/contract/operatorHelpers.ts";
+import { isHelperName, isOperatorsPod } from "../../../lib/contract/operatorHelpers.ts";
 import { type Peer, podsOfNode } from "../../../lib/contract/Peer.ts";
 import type { ClusterPod } from "../../../lib/kube/KubeObject.ts";
 import { hasEnded, isValidator } from "../../../lib/inject/Pod.ts";
@@ -15,8 +14,8 @@ function keysOf({ cluster, ip, name, namespace, pod }: Peer): readonly string[] 
 }
 
 /** A StellarNode's read replicas and snapshot Jobs have its labels and no entry of their own. */
-export function isOperatorsHelper({ metadata }: ClusterPod): boolean {
-  return metadata.labels?.[labels.managedBy] === "stellar-operator" && isHelperName(metadata.name ?? "");
+export function isOperatorsHelper(pod: ClusterPod): boolean {
+  return isOperatorsPod(pod) && isHelperName(pod.metadata.name ?? "");
 }
 
 /** Returns a function that checks whether the list has an entry for a pod. */
