@@ -1,13 +1,13 @@
 import { annotations, labels } from "../../lib/contract/names.ts";
 import { ApiError } from "../../lib/kube/ApiError.ts";
 import type { KubeApi, ObjectReference } from "../../lib/kube/KubeApi.ts";
-import type { ClusterPod, KubeObject, Service } from "../../lib/kube/KubeObject.ts";
+import { type ClusterPod, type KubeObject, objectKey, type Service } from "../../lib/kube/KubeObject.ts";
 import { Reflector } from "../../lib/kube/reflector/Reflector.ts";
 import { systemClock } from "../../lib/runtime/Clock.ts";
 import { Notifier } from "../../lib/runtime/Notifier.ts";
 import { systemRandom } from "../../lib/runtime/Random.ts";
 import { SliceController } from "./SliceController.ts";
-import { podOf, runningPod, type Workload } from "./workloads.ts";
+import { operatorLabels, podOf, runningPod, serviceOf, type Workload } from "./workloads.ts";
 
 const apiVersions = { StellarNode: "stellar.org/v1alpha1", StatefulSet: "apps/v1" };
 
@@ -23,16 +23,15 @@ export interface PodPlace {
   readonly runCore: (isWanted: boolean) => Promise<void>;
 }
 
+function ownedBy({ apiVersion, kind, metadata: { name = "", uid = "" } }: Workload) {
+  return { apiVersion, kind, name, uid, controller: true };
+}
+
 /** The workload's first pod, with the ports of this machine in place of Core's and the agent's. */
 function localPod(workload: Workload, node: string, place: PodPlace): ClusterPod {
-  const {
-    apiVersion,
-    kind,
-    metadata: { name = "", uid = "" },
-  } = workload;
   const { metadata, spec, ...pod } = podOf(workload);
   // Users set this label on pods whose Core is not a validator.
-  const isOther = kind === "StellarNode" && workload.spec?.nodeType !== "Validator";
+  const isOther = workload.kind === "StellarNode" && workload.spec?.nodeType !== "Validator";
   const ports = [
     { name: "peer", containerPort: place.peerPort },
     { name: "http", containerPort: 11_626 },
@@ -43,7 +42,7 @@ function localPod(workload: Workload, node: string, place: PodPlace): ClusterPod
     metadata: {
       ...metadata,
       labels: { ...metadata.labels, ...(isOther && { [labels.injection]: "enabled" }) },
-      ownerReferences: [{ apiVersion, kind, name, uid, controller: true }],
+      ownerReferences: [ownedBy(workload)],
       annotations: {
         [annotations.coreHttpPort]: String(place.coreHttpPort),
         [annotations.corePeerPort]: String(place.peerPort),
@@ -66,6 +65,9 @@ function withLocalPorts(service: Service): Service {
 /**
  * Stands in for the operator: it gives each StellarNode a pod and a running Core, and shows the pod in the slices of
  * all Services that select it. A suspended node has neither pod, Core nor endpoints, and a deleted pod is replaced.
+ * As with Stellar-K8s 76a25f3, no pod becomes ready, and a node gets its Service when it is first suspended. It makes no
+ * budgets, like an operator without the rights for them, and ignores cordons.
+ *
  * With the kind StatefulSet, it makes the first pod of each StatefulSet instead.
  */
 export class Operator {
@@ -132,6 +134,19 @@ export class Operator {
         if (!this.#running.has(pod)) await this.#createPod(pod, workload, signal);
         await showPods();
       }
+      for (const node of this.#nodes.items().values())
+        if (node.spec?.suspended) await this.#ensureService(node, signal);
+    }
+  }
+
+  async #ensureService(node: Workload, signal: AbortSignal): Promise<void> {
+    if (this.#services.items().has(objectKey(node))) return;
+    const service = serviceOf(node, { labels: operatorLabels(node) });
+    const metadata = { ...service.metadata, ownerReferences: [ownedBy(node)] };
+    try {
+      await this.#api.create({ ...service, metadata }, { signal });
+    } catch (error) {
+      if (!(error instanceof ApiError && error.status === 409)) throw error;
     }
   }
 

@@ -36,10 +36,8 @@ export function operatorLabels({ metadata, spec }: Workload): Labels {
 
 function templateOf(workload: Workload): PodTemplate | undefined {
   if (workload.kind !== "StellarNode") return workload.spec?.template;
-  const ports = [
-    { name: "peer", containerPort: 11_625 },
-    { name: "http", containerPort: 11_626 },
-  ];
+  // The operator names no port, and does not declare the admin port (run with Stellar-K8s 76a25f3).
+  const ports = [{ containerPort: 11_625 }];
   return {
     metadata: { labels: operatorLabels(workload) },
     spec: { containers: [{ name: "stellar-node", image: "stellar/stellar-core:27.1.0", ports }] },
@@ -72,7 +70,7 @@ export function podsOf(object: Workload): readonly ClusterPod[] {
 
 /**
  * A Service with a StellarNode's name, for its pod alone. Tests without a provisioner need one: the operator makes none
- * for a validator (Stellar-K8s 7397825, reconciler.rs, apply_stellar_node).
+ * until a validator is suspended (run with Stellar-K8s 76a25f3).
  */
 export function serviceOf(
   { metadata: { name = "", namespace = "" } }: KubeObject,
