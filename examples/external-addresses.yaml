@@ -23,7 +23,7 @@ metadata:
 spec:
   nodeType: Validator
   network: testnet
-  version: 30.0.0-3642.0e49751aa.noble
+  version: 30.0.0-operator
   validatorConfig:
     seedSecretSource:
       localRef:
@@ -44,7 +44,7 @@ metadata:
 spec:
   nodeType: Validator
   network: testnet
-  version: 30.0.0-3642.0e49751aa.noble
+  version: 30.0.0-operator
   validatorConfig:
     seedSecretSource:
       localRef:

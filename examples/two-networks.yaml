@@ -27,7 +27,7 @@ metadata:
 spec:
   nodeType: Validator
   network: testnet
-  version: 30.0.0-3642.0e49751aa.noble
+  version: 30.0.0-operator
   validatorConfig:
     seedSecretSource:
       localRef:
@@ -45,7 +45,7 @@ metadata:
 spec:
   nodeType: Validator
   network: futurenet
-  version: 30.0.0-3642.0e49751aa.noble
+  version: 30.0.0-operator
   validatorConfig:
     seedSecretSource:
       localRef:

@@ -22,7 +22,6 @@ import { runCommands } from "./runCommands.ts";
 const pages = [
   "docs/quick-start.md",
   "docs/reference.md",
-  "docs/operator.md",
   "docs/statefulset.md",
   "README.md",
   "charts/stellar-peer-discovery/README.md",

@@ -39,7 +39,10 @@ const anything = { type: "object", "x-kubernetes-preserve-unknown-fields": true 
 
 const validatorConfig = {
   type: "object",
-  properties: { seedSecretSource: { type: "object", properties: { localRef: anything } } },
+  properties: {
+    quorumSet: { type: "string" },
+    seedSecretSource: { type: "object", properties: { localRef: anything } },
+  },
 };
 
 const podAntiAffinity = { type: "string", enum: ["Hard", "Soft", "Disabled"] };
@@ -72,6 +75,8 @@ export const chartDefinition: SpecSchema = {
     replicas: { type: "integer", minimum: 0 },
     suspended: { type: "boolean" },
     podAntiAffinity,
+    resources: anything,
+    storage: anything,
     validatorConfig,
     ...otherConfigs,
   },
@@ -88,6 +93,8 @@ export const generatedDefinition: SpecSchema = {
     replicas: { type: "integer" },
     suspended: { type: "boolean" },
     podAntiAffinity,
+    resources: anything,
+    storage: anything,
     validatorConfig: { ...validatorConfig, nullable: true },
     ...otherConfigs,
     minAvailable: intOrString,

@@ -102,8 +102,10 @@ export const longRuns: Readonly<Record<string, LongRun>> = {
     ],
   },
   operator: {
-    summary: "tries the examples with the operator in the folder that STELLAR_OPERATOR names",
-    node: ["--test", timeoutOfMinutes(10), "test/system/examples/operator.ts"],
+    summary:
+      "follows docs/operator.md with the operator in STELLAR_OPERATOR and the Core in STELLAR_CORE_BIN",
+    needsBuild: true,
+    node: ["--test", timeoutOfMinutes(60), "test/system/cluster/operator/main.ts"],
   },
   paused: {
     summary: "stops the leader for 60 s",

@@ -40,7 +40,7 @@ spec:
               key: STELLAR_CORE_SEED
               name: alpha-seed
               optional: false
-      image: stellar/stellar-core:30.0.0-3642.0e49751aa.noble
+      image: stellar/stellar-core:30.0.0-operator
       imagePullPolicy: IfNotPresent
       livenessProbe:
         failureThreshold: 3
@@ -71,8 +71,8 @@ spec:
           cpu: "2"
           memory: 4Gi
         requests:
-          cpu: 500m
-          memory: 1Gi
+          cpu: 100m
+          memory: 256Mi
       securityContext:
         allowPrivilegeEscalation: false
         capabilities:
@@ -110,7 +110,7 @@ spec:
           value: http://localhost:11626
         - name: RUST_LOG
           value: info
-      image: stellar/stellar-k8s:30.0.0-3642.0e49751aa.noble
+      image: stellar/stellar-k8s:30.0.0-operator
       imagePullPolicy: IfNotPresent
       name: stellar-health-check
       ports:
