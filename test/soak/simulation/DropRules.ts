@@ -61,6 +61,8 @@ export class DropRules {
   readonly #attempts = new WeakMap<SimulatedAgent, Attempt[]>();
   /** By agent and vanished Core: since when nothing has kept the agent from dropping the dead connection. */
   readonly #dueSince = new WeakMap<SimulatedAgent, ReadonlyMap<CoreModel, number>>();
+  /** The address of a validator that the agent has dropped before its view showed it. */
+  readonly #unseen = new WeakMap<SimulatedAgent, string>();
 
   constructor(world: RuleContext, droppedPeerRules: DroppedPeerRules, roomRules: RoomRules) {
     this.#world = world;
@@ -84,6 +86,11 @@ export class DropRules {
       Math.min(attempts.length, failures) >= mostInVain ||
       inVain.some(({ wanted }) => wanted.key === validator.key)
     );
+  }
+
+  /** True, once, for the dial that offers Core a validator which the agent took for an outside peer and dropped. */
+  offersUnseen(agent: SimulatedAgent, address: string): boolean {
+    return this.#unseen.get(agent) === address && this.#unseen.delete(agent);
   }
 
   /** Called when `/droppeer` ends a connection. */
@@ -111,7 +118,8 @@ export class DropRules {
     else if (!isOurs) {
       if (objection !== undefined) violated(objection);
       this.#droppedPeerRules.dropped(agent, pod, connection, drop.kept);
-    } else if (objection !== undefined && !this.#droppedPeerRules.mayUndo(agent, other)) {
+    } else if (objection === undefined) this.#unseen.set(agent, connection.address);
+    else if (!this.#droppedPeerRules.mayUndo(agent, other)) {
       const untimely = this.#roomRules.objectionToYield(agent, pod);
       if (untimely !== undefined) violated(`${objection}, ${untimely}`);
     }

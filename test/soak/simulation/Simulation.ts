@@ -344,6 +344,7 @@ export class Simulation {
     const isSearch = this.roomRules.isSearch(agent, pod, address);
     if (isListed) this.roomRules.dialing(agent, pod, other);
     else if (this.droppedPeerRules.dialing(agent, pod, address, isSearch) || isSearch) return;
+    if (this.dropRules.offersUnseen(agent, address)) return;
     this.#coreRules.connecting(agent.process.name, pod.core, own, address, fresh);
     this.sourceRules.dialing(agent, pod, address, this.#cores.has(address));
   }
