@@ -1,7 +1,7 @@
 // Prints the manifests of a new private network: see docs/private-network.md. Copy it and change what you need.
 import { generateKeyPairSync, randomBytes } from "node:crypto";
 
-// It must have sh, curl, gzip and python3, as SDF's does.
+// It must have sh, coreutils, curl, gzip and python3, as SDF's does.
 const image = "stellar/stellar-core:30.0.0-3642.0e49751aa.noble";
 const storage = "20Gi";
 // More than two thirds, which Core accepts as safe.
