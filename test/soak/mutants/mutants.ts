@@ -19,12 +19,14 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: "after 410 the content is not listed again",
+    seed: 3,
     file: "lib/kube/reflector/planAfterWatch.ts",
     find: 'if (end.reason === "expired") return { next: "list", pause: listed && !responded };',
     replace: 'if (end.reason === "expired") return { next: "watch", pause: true };',
   },
   {
     name: "a deleted object stays",
+    seed: 2,
     file: "lib/kube/reflector/ObjectCache.ts",
     find: 'return change === "DELETED" ?',
     replace: 'return change === "DELETED" && this.#items.size > 1000 ?',
@@ -111,6 +113,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: "age 0 counts as a closed ledger",
+    seed: 2,
     file: "agent/apply/observe/decideHealth.ts",
     find: `if (info.ledgerNumber <= genesis) return able("no-ledger");
   if (info.ledgerAgeSeconds >= maxLedgerAgeSeconds)
@@ -140,6 +143,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: "Cores that are no validators lead, too",
+    seed: 2,
     file: "agent/candidacy.ts",
     find: 'if (settings.candidate !== "auto")',
     replace: 'if (settings.candidate === "auto") return true;\n  else',
@@ -177,7 +181,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: "a list from before the picture's proof counts",
-    seed: 66,
+    seed: 123,
     file: "agent/apply/choose/choosePeers.ts",
     find: "if (mounted && isPublished && view && mounted.receivedAt > view.provenAt)",
     replace: "if (mounted && view)",
@@ -244,6 +248,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: "a StellarNode's pod is listed twice",
+    seed: 2,
     file: "agent/discover/plan/planCluster.ts",
     find: "shown.has(pod) || isPodOf(validators, pod)",
     replace: "shown.has(pod)",
@@ -320,19 +325,21 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: "an absent member counts as an outside quorum",
+    seed: 75,
     file: "agent/apply/identify/quorumNeed.ts",
     find: "seemsAllListed || isSatisfied(",
     replace: "seemsAllListed || !hasUnlisted && isSatisfied(",
   },
   {
     name: "the budget may split the members of a quorum set",
+    seed: 888,
     file: "agent/apply/slots/applyBudget.ts",
     find: "spareSlots > 0 ? essential.filter(isMissing) : []",
     replace: "[]",
   },
   {
     name: "the limit of three is unknown",
-    seed: 6,
+    seed: 2,
     file: "agent/apply/slots/slotUse.ts",
     find: "const uncalledLimit = 3;",
     replace: "const uncalledLimit = 8;",
@@ -346,13 +353,14 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: "Core gets no help with its search",
-    seed: 30,
+    seed: 5,
     file: "agent/apply/slots/decideSlots.ts",
     find: " ?? search.step",
     replace: "",
   },
   {
     name: "outside peers are dialed while Core has its quorum",
+    seed: 2,
     file: "agent/apply/slots/helpSearch.ts",
     find: " && isCutOff(input);",
     replace: ";",
@@ -366,7 +374,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: "the busiest peer is dropped",
-    seed: 159,
+    seed: 713,
     file: "agent/apply/slots/decideDrop.ts",
     find: "unprotected.toSorted(quietestFirst(input));",
     replace: "unprotected.toSorted(quietestFirst(input)).toReversed();",
@@ -380,7 +388,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: "a drop that stops ledgers is not undone",
-    seed: 14,
+    seed: 963,
     file: "agent/apply/slots/followUp.ts",
     find: "if (undo) return undo;",
     replace: "",
@@ -408,14 +416,12 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: "a former pod that still answers is dropped",
-    seed: 1,
     file: "agent/apply/identify/StaleConnections.ts",
     find: 'isOldAlive ? "duplicate" : "dead"',
     replace: '"dead"',
   },
   {
     name: "a deleted CRD takes the labeled pods along",
-    seed: 1,
     file: "agent/discover/ClusterObserver.ts",
     find: "const selected = new Set(known.filter(isSelected));",
     replace: "const selected = new Set(this.#nodesServed === false ? [] : known.filter(isSelected));",

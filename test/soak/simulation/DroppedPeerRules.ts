@@ -176,7 +176,9 @@ export class DroppedPeerRules {
       this.#world.rules.violated(`${agent.process.name} has dropped ${connection.other.key}, and ${what}`);
     if (dials === 0 && !drop.hasReturned) violated("has not offered it to Core again");
     const isStalled = wasClosing && (core.database.closedAt ?? 0) <= drop.at && core.state === "Synced!";
-    const isUndone = drop.isUndone || isConnected(core, connection.other);
+    // A search may dial the same peer, but tells nobody that Core needs it.
+    const isUndone =
+      (drop.isUndone && agent.process.undoReportedAt > drop.at) || isConnected(core, connection.other);
     if (isStalled && !isUndone) violated("has not undone that, although no ledger has closed since");
   }
 }

@@ -36,6 +36,8 @@ export class SimulatedProcess {
   readonly log: TraceLog;
   /** True time of its first view of the validators. */
   syncedAt = Infinity;
+  /** When it last logged that it has undone a drop. */
+  undoReportedAt = -Infinity;
   /** The addresses that its peer view has shown, each with the true time at which it first did. */
   readonly seen = new Map<string, number>();
   /** True once it has logged a failed API request for validators. */

@@ -271,6 +271,7 @@ export class Simulation {
           if (pod) this.dropRules.madeRoom(pod, String(fields["peer"]));
           if (!this.calm) void this.befall(this.peering.outside?.drawAfterDrop());
         }
+        if (event === "core.drop.undone") process.undoReportedAt = time.monotonic();
         if (event === "discovery.synced") process.syncedAt = time.monotonic();
         if (event === "discovery.failed") process.hasFailed = true;
       },

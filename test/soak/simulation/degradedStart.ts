@@ -23,8 +23,8 @@ interface Draw {
   readonly outsiders: number;
   /** Validators of another namespace and quorum. */
   readonly strangers: number;
-  /** All members but the first run with `--wait-for-consensus`. */
-  readonly waits: boolean;
+  /** The members that run with `--wait-for-consensus`. If all do, no agent can read a quorum set. */
+  readonly waiting: number;
   readonly startsApartMs: number;
   readonly partitionMs: number;
 }
@@ -37,7 +37,7 @@ function draw(random: SeededRandom): Draw {
     absent: random.pick([0, 1, 1, 2]),
     outsiders: random.pick([0, 0, 0, 1, members + 1]),
     strangers: random.pick([0, 0, 4]),
-    waits: random.chance(0.25),
+    waiting: random.chance(0.25) ? members - random.pick([0, 1]) : 0,
     startsApartMs: random.pick([0, 300, 3_000]),
     partitionMs: random.pick([0, 10_000, 20_000, 40_000]),
   };
@@ -50,7 +50,7 @@ function namesOf(prefix: string, count: number): readonly string[] {
 const outsideAt = (index: number): string => `198.18.0.${index + 1}:11625`;
 
 function startFleet(drawn: Draw, random: SeededRandom): StartingValidators {
-  const { absent, members, namespaces, outsiders, startsApartMs, strangers, waits } = drawn;
+  const { absent, members, namespaces, outsiders, startsApartMs, strangers, waiting } = drawn;
   const outside = namesOf("outside", outsiders);
   const keys = [...namesOf("v", members), ...namesOf("absent", absent), ...outside];
   const quorumSet = { members: keys, threshold: outsiders > 0 ? members + 1 : defaultQuorum(keys.length) };
@@ -65,7 +65,7 @@ function startFleet(drawn: Draw, random: SeededRandom): StartingValidators {
     if (index >= members)
       return { ...times, namespace: "tenant", core: { quorumSet: { threshold: 1, members: [name] } } };
     const knownPeers = outsiders > 0 ? [outsideAt(0)] : [];
-    const core = { quorumSet, knownPeers, waitsForConsensus: waits && index > 0 };
+    const core = { quorumSet, knownPeers, waitsForConsensus: index >= members - waiting };
     return { ...times, namespace: `team-${seed}-${index % namespaces}`, core };
   });
   const environment = { DROP_PEERS: random.pick(["auto", "auto", "dead"]) };
@@ -97,10 +97,12 @@ async function findViolation(fleet: StartingValidators, drawn: Draw): Promise<st
     fleet.cores.filter((_, index) => index % 2 === parity);
   time.after(drawn.partitionMs, network.partition(half(0), half(1)));
 
-  const boundMs = connectedWithinMs[drawn.outsiders > 0 || drawn.waits ? "budget" : "sufficient"];
+  const boundMs = connectedWithinMs[drawn.outsiders > 0 || drawn.waiting > 0 ? "budget" : "sufficient"];
   await time.runUntil(Math.max(fleet.lastStart, drawn.partitionMs) + boundMs);
   const { size } = fleet.component(members);
   if (size < members.length) return `after ${boundMs / 1_000} s, one component has only ${size} members`;
+  // No Core votes first.
+  if (drawn.waiting === drawn.members && drawn.outsiders === 0) return undefined;
 
   const since = time.monotonic();
   const isStuck = (core: CoreModel): boolean =>
