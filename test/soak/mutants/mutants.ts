@@ -388,7 +388,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: "a drop that stops ledgers is not undone",
-    seed: 963,
+    seed: 638,
     file: "agent/apply/slots/followUp.ts",
     find: "if (undo) return undo;",
     replace: "",
