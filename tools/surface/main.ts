@@ -1,12 +1,13 @@
 import { execFileSync } from "node:child_process";
-import { mkdtemp, rm, symlink, writeFile } from "node:fs/promises";
+import { mkdtemp, rm, symlink } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { readSurface } from "./readSurface.ts";
+import { readReleases, recordFile, writeReleases } from "./ReleaseRecord.ts";
 import type { Surface } from "./Surface.ts";
 
 /**
- * `npm run surface -- COMMIT`: records the public surface of a released commit in test/repo/surface/releases/. From then on,
+ * `npm run surface -- COMMIT`: records the public surface of a released commit in test/repo/surface/releases.json. From then on,
  * `npm test` fails when one of its names is gone, has another type or default, or accepts less.
  */
 
@@ -51,10 +52,8 @@ const commit = findCommit(revision);
 
 const surface = await readCommit(commit);
 
-const file = `test/repo/surface/releases/${commit}.json`;
-
-await writeFile(file, `${JSON.stringify(surface, undefined, 2)}\n`);
+await writeReleases(new Map(await readReleases()).set(commit, surface));
 
 const count = Object.values(surface).reduce((sum, names) => sum + Object.keys(names).length, 0);
 
-console.log(`${file}: ${count} names in ${Object.keys(surface).length} categories`);
+console.log(`${recordFile}: ${commit} has ${count} names in ${Object.keys(surface).length} categories`);

@@ -1,17 +1,12 @@
 import assert from "node:assert/strict";
-import { readdir, readFile } from "node:fs/promises";
-import { basename } from "node:path";
+import { readFile } from "node:fs/promises";
 import { describe, it } from "node:test";
 import { readSurface } from "../../../tools/surface/readSurface.ts";
-import { type Break, describeBreak, findBreaks, type Surface } from "../../../tools/surface/Surface.ts";
+import { readReleases } from "../../../tools/surface/ReleaseRecord.ts";
+import { type Break, describeBreak, findBreaks } from "../../../tools/surface/Surface.ts";
 import { exceptions, unofferedScripts } from "./exceptions.ts";
 
-const releases = new Map<string, Surface>();
-for (const file of await readdir("test/repo/surface/releases"))
-  releases.set(
-    basename(file, ".json"),
-    JSON.parse(await readFile(`test/repo/surface/releases/${file}`, "utf8")),
-  );
+const releases = await readReleases();
 
 const current = await readSurface();
 
