@@ -7,7 +7,7 @@ import { besideNeighbors, fourOwn, outsideRestart } from "./scenarios/outsideQuo
 import { preferredByAddress } from "./scenarios/preferredByAddress.ts";
 import { probe } from "./scenarios/probe.ts";
 import { onlyRelay, preferredKey } from "./scenarios/relayedQuorum.ts";
-import { atRest, inboundFull, preferredOnly } from "./scenarios/restraint.ts";
+import { atRest, inboundFull, preferredOnly, takenSlots } from "./scenarios/restraint.ts";
 import { rollingRestart } from "./scenarios/rollingRestart.ts";
 
 /**
@@ -30,6 +30,7 @@ export const comparisons: readonly Comparison[] = [
   outsideRestart,
   fourOwn,
   preferredKey,
+  takenSlots,
   probe,
   ownCall,
 ];

@@ -4,7 +4,6 @@ import { lateJoiner, stuckJoiner } from "./scenarios/joiners.ts";
 import { unlistedCore } from "./scenarios/unlistedCore.ts";
 import { rolloutOfAll, rolloutRefused, rolloutWithOneDown } from "./scenarios/rollouts.ts";
 import { silentPeers, wrongPassphrase } from "./scenarios/strangers.ts";
-import { takenSlots } from "./scenarios/takenSlots.ts";
 import type { Scenario } from "./ScenarioRun.ts";
 
 /** All scenarios, in the order in which they run. */
@@ -16,7 +15,6 @@ export const scenarios: readonly Scenario[] = [
   stuckJoiner,
   wrongPassphrase,
   unlistedCore,
-  takenSlots,
   standstill,
   restart,
   rolloutOfAll,

@@ -1,5 +1,5 @@
 import type { Comparison } from "../Comparison.ts";
-import { drops, fewestPublicPeers, slotsFill } from "../cores.ts";
+import { drops, fewestPublicPeers, slotsFill, startCores } from "../cores.ts";
 import { countPairs, timeToConnect } from "../pairs.ts";
 import { atLeast, atMost, inSeconds, type BoundedRow } from "../../Row.ts";
 import type { ValidatorPod } from "../../ValidatorPod.ts";
@@ -141,3 +141,44 @@ export const inboundFull = keptApartBy(
   "MAX_ADDITIONAL_PEER_CONNECTIONS",
   () => ({ inboundSlots: 1 }),
 );
+
+/** The cure that an agent names when it may not drop: each Core restarts with its siblings in PREFERRED_PEER_KEYS. */
+async function preferKeys(network: RoutedNetwork) {
+  await startFull(network, "never", () => ({}));
+  await network.pass(limit);
+  const { validators } = network;
+  const peers = await Promise.all(validators.map(async (each) => (await each.status()).apply.peers));
+  const refused = peers.flat().filter(({ refusal }) => refusal?.reason === "slots-full").length;
+  const preferredKeys = validators.map(({ core }) => core.key);
+  await Promise.all(validators.map(({ core }) => core.stop()));
+  for (const { core } of validators) await core.reconfigure({ preferredKeys });
+  await startCores(network);
+  const time = await timeToConnect(network, limit);
+  await network.pass(limit);
+  return { refused, time, pairs: await countPairs(network) };
+}
+
+export const takenSlots: Comparison = {
+  name: "taken-slots",
+  title:
+    "public peers hold all outbound slots, agents may not drop, and then the Cores prefer each other's keys",
+  play: async (repeat) => {
+    const agents = await repeat("agents", preferKeys);
+    const refused = agents.map((run) => run.refused);
+    const times = agents.map((run) => run.time);
+    const pairs = agents.map((run) => run.pairs);
+    return [
+      {
+        measured: "peers reported as slots-full, of 6",
+        agents: refused.join(", "),
+        bound: atLeast(refused, 6),
+      },
+      {
+        measured: "3 of 3 pairs, once preferred",
+        agents: inSeconds(times, limit),
+        bound: atMost(times, connectSeconds, " s"),
+      },
+      { measured: `pairs ${limit} s later`, agents: pairs.join(", "), bound: atLeast(pairs, 3) },
+    ];
+  },
+};

@@ -1,12 +1,14 @@
 import type { Comparison } from "../Comparison.ts";
 import { ledgers, nextLedger, startCores } from "../cores.ts";
 import { timeToConnect } from "../pairs.ts";
-import { inEachRun, inSeconds, type BoundedRow } from "../../Row.ts";
+import { atMost, inEachRun, inSeconds, type BoundedRow } from "../../Row.ts";
 import type { ValidatorPod } from "../../ValidatorPod.ts";
 import { atClusterIp, type RoutedNetwork, type StableAddresses } from "../RoutedNetwork.ts";
 
 /** Seconds. */
 const limit = 40;
+
+const connectSeconds = 10;
 
 interface Restart {
   /** Seconds from the start of the new pod until it has all four peers. */
@@ -93,6 +95,15 @@ export const rollingRestart: Comparison = {
       repeat("cluster-ips", (network) => play(network, atClusterIp)),
       repeat("dns-names", (network) => play(network, ({ dnsName }) => dnsName)),
     ]);
-    return [...compare("ClusterIPs", agents, clusterIps), ...compare("DNS names", agents, dnsNames)];
+    const slowest = ranked(agents, 4);
+    return [
+      {
+        measured: "all four peers, slowest of five",
+        agents: inSeconds(slowest, limit),
+        bound: atMost(slowest, connectSeconds, " s"),
+      },
+      ...compare("ClusterIPs", agents, clusterIps),
+      ...compare("DNS names", agents, dnsNames),
+    ];
   },
 };

@@ -3,8 +3,6 @@ import type { LoopbackNetwork } from "../LoopbackNetwork.ts";
 import type { Scenario, ScenarioRun } from "../ScenarioRun.ts";
 
 /** Milliseconds. */
-const connectedWithin = 10_000;
-
 const healthyWithin = 60_000;
 
 const watchedAfterRestart = 20_000;
@@ -14,7 +12,7 @@ const quiet = 5_000;
 
 export const restart: Scenario = {
   name: "restart",
-  title: "one of four Cores is restarted",
+  title: "one of four Cores is restarted, and only that one is asked for a config-reload",
   play: async (run) => {
     const { find, progress } = run;
     const network = await run.open({ count: 4, acceptsReloads: true });
@@ -34,8 +32,6 @@ export const restart: Scenario = {
     });
     const answered = performance.now();
     find.recordTime("away for", answered - at);
-    await progress.until("all four are connected", 60_000, () => view.meshed(answered).length === 4);
-    find.within("connected to all three, from its answer", performance.now() - answered, connectedWithin);
     await progress.until("it is asked for a config-reload", 120_000, () => own.reloads(answered) > 0);
     find.within("config-reload, from its answer", performance.now() - answered, healthyWithin);
     await progress.pass("all run on", watchedAfterRestart);
