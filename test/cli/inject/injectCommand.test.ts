@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { describe, it } from "node:test";
-import { parse } from "yaml";
+import { parse, stringify } from "yaml";
 import { runCommandLine } from "../../../cli/runCommandLine.ts";
 import { RecordedTerminal } from "../../../testkit/programs/RecordedTerminal.ts";
+import { goldenCase } from "../../lib/inject/goldenCases.ts";
 
-const golden = join(import.meta.dirname, "../../lib/inject/golden");
-const validator = join(golden, "minimal-validator/pod.yaml");
+const validator = join(import.meta.dirname, "../../lib/inject/golden/pods/minimal-validator.yaml");
 
 async function run(args: readonly string[], input?: string) {
   const terminal = new RecordedTerminal(input);
@@ -65,15 +65,11 @@ describe("inject", () => {
   });
 
   it("writes nothing when the webhook would deny a pod", async () => {
-    const file = join(golden, "annotation-wrong-rejected/pod.yaml");
-    const { code, output, remarks } = await run([
-      "-f",
-      file,
-      "--image",
-      "a:1",
-      "--set",
-      "REJECT_INVALID=true",
-    ]);
+    const pod = stringify(goldenCase("annotation-wrong-rejected").pod);
+    const { code, output, remarks } = await run(
+      ["-f", "-", "--image", "a:1", "--set", "REJECT_INVALID=true"],
+      pod,
+    );
     assert.deepEqual([code, output], [1, ""]);
     assert.match(remarks, /invalid-annotation.*\nerror: a pod has to be corrected/);
   });
@@ -115,13 +111,10 @@ describe("inject", () => {
 
   it("--strict passes pods that ask for no agent or have one", async () => {
     for (const name of ["already-injected", "label-disabled", "node-type-horizon"]) {
-      const { code, remarks } = await run([
-        "-f",
-        join(golden, name, "pod.yaml"),
-        "--image",
-        "a:1",
-        "--strict",
-      ]);
+      const { code, remarks } = await run(
+        ["-f", "-", "--image", "a:1", "--strict"],
+        stringify(goldenCase(name).pod),
+      );
       assert.equal(code, 0, remarks);
     }
   });

@@ -1,6 +1,4 @@
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
 import { describe, it } from "node:test";
 import * as fc from "fast-check";
 import { parse, parseAllDocuments, stringify } from "yaml";
@@ -36,18 +34,17 @@ function actions(text: string): readonly string[] {
 }
 
 describe("pods come out as from the webhook", () => {
-  for (const { name, directory, context } of goldenCases()) {
+  for (const { name, pod, patched, context } of goldenCases()) {
     it(`golden pod ${name}`, () => {
       const { name: namespace, labels: known } = context.namespace;
       const declared =
         known === undefined
           ? ""
           : `${stringify({ apiVersion: "v1", kind: "Namespace", metadata: { name: namespace, labels: known } })}---\n`;
-      const pod = readFileSync(join(directory, "pod.yaml"), "utf8");
       const injection = { settings: context.settings, serverMinor: context.server.minor };
-      const result = injectManifests(declared + pod, { ...options, ...injection, namespace });
+      const result = injectManifests(declared + stringify(pod), { ...options, ...injection, namespace });
       const written: unknown = parseAllDocuments(result.text).at(-1)?.toJS();
-      assert.deepEqual(written, parse(readFileSync(join(directory, "patched.yaml"), "utf8")));
+      assert.deepEqual(written, patched);
       assert.ok(result.text.startsWith(declared));
     });
   }

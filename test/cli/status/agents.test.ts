@@ -1,7 +1,5 @@
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
 import { describe, it } from "node:test";
-import { parse } from "yaml";
 import type { ClusterApi } from "../../../cli/cluster/openCluster.ts";
 import { assessStatus } from "../../../cli/status/assessStatus.ts";
 import { type AgentAnswer, observeAgents } from "../../../cli/status/observeAgents.ts";
@@ -11,6 +9,7 @@ import type { AgentStatus } from "../../../lib/contract/status/AgentStatus.ts";
 import type { Quorum } from "../../../lib/contract/status/Quorum.ts";
 import { ApiError } from "../../../lib/kube/ApiError.ts";
 import type { ClusterPod } from "../../../lib/kube/KubeObject.ts";
+import { goldenCase } from "../../lib/inject/goldenCases.ts";
 import { Simulation } from "../../soak/simulation/Simulation.ts";
 import {
   agentAnswer,
@@ -33,10 +32,9 @@ function quorum(agree: number, failAt: number): Quorum {
   return { agree, missing: 3 - agree, delayed: 0, disagree: 0, failAt, phase: "EXTERNALIZE" };
 }
 
-/** The injected pod from the given golden directory. */
+/** The injected pod of a golden case. */
 function injectedPod(name: string, golden: string): ClusterPod {
-  const file = new URL(`../../lib/inject/golden/${golden}/patched.yaml`, import.meta.url);
-  const { spec } = parse(readFileSync(file, "utf8")) as Required<Pick<ClusterPod, "spec">>;
+  const { spec } = goldenCase(golden).patched as Required<Pick<ClusterPod, "spec">>;
   return { ...podObject(name, true), spec };
 }
 

@@ -83,7 +83,7 @@ async function createThree(): Promise<void> {
 
 async function compareRecording(): Promise<void> {
   type Template = { readonly metadata: object; readonly spec: { readonly containers: unknown } };
-  const file = "test/lib/inject/golden/operator-validator-with-sidecar/pod.yaml";
+  const file = "test/lib/inject/golden/pods/operator-validator-with-sidecar.yaml";
   const recorded = parse(await readFile(file, "utf8")) as Template;
   const [alpha = ""] = await reader.list("statefulsets", "{.spec.template}");
   const { metadata, spec } = JSON.parse(alpha) as Template;

@@ -17,7 +17,7 @@ const operators = {
 /** A pod recorded from the operator. */
 const recorded = parse(
   await readFile(
-    new URL("../../../lib/inject/golden/operator-validator-with-sidecar/pod.yaml", import.meta.url),
+    new URL("../../../lib/inject/golden/pods/operator-validator-with-sidecar.yaml", import.meta.url),
     "utf8",
   ),
 ) as ClusterPod;

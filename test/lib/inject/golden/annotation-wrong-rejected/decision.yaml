@@ -1,4 +1,0 @@
-action: reject
-reason: invalid-annotation
-detail: peer-discovery.stellar.org/core-http-port is "eleven", and must be a port from 1 to 65535
-warnings: []

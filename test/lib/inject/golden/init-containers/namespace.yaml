@@ -1,6 +1,0 @@
-apiVersion: v1
-kind: Namespace
-metadata:
-  name: validators
-  labels:
-    peer-discovery.stellar.org/injection: enabled

@@ -1,2 +1,0 @@
-server:
-  minor: 28

@@ -1,2 +1,0 @@
-settings:
-  rejectInvalid: true

@@ -1,4 +1,0 @@
-action: skip
-reason: mirror-pod
-detail: the pod has the annotation kubernetes.io/config.mirror
-warnings: []

@@ -1,4 +1,0 @@
-action: skip
-reason: system-namespace
-detail: kube-system belongs to Kubernetes
-warnings: []

@@ -1,6 +1,0 @@
-apiVersion: v1
-kind: Namespace
-metadata:
-  name: kube-system
-  labels:
-    peer-discovery.stellar.org/injection: enabled

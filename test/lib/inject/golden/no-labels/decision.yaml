@@ -1,4 +1,0 @@
-action: skip
-reason: not-a-validator
-detail: label stellar.org/node-type is missing, not "Validator"
-warnings: []

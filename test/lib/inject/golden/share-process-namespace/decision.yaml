@@ -1,3 +1,0 @@
-action: inject
-mode: container
-warnings: []

@@ -1,4 +1,0 @@
-settings:
-  sidecarMode: native
-server:
-  minor: 27
