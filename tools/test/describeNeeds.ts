@@ -18,7 +18,6 @@ export async function describeNeeds(environment: NodeJS.ProcessEnv): Promise<rea
   return [
     `kube-apiserver, etcd, kubectl and helm: ${await describeControlPlane(environment)}`,
     ...tools,
-    "Go: to build the bench's webhook on controller-runtime once, in about 2 minutes",
     "git history and npm's registry: to build the earlier releases once, and to install the package",
     `a test that lacks what it needs ${environment["CI"] === "true" ? "fails, since CI=true" : "is skipped"}`,
   ];
