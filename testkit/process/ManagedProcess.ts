@@ -93,6 +93,7 @@ export class ManagedProcess {
     const child = spawn(file, args, {
       env: {
         PATH: process.env["PATH"] ?? "",
+        NODE_COMPILE_CACHE: process.env["NODE_COMPILE_CACHE"],
         CLOCK_OFFSET: String(clockOffset),
         ...environment,
         ...options.environment,

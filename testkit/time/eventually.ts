@@ -9,8 +9,13 @@ export const patience = 25_000;
 /** Milliseconds to wait for anything slower than an event: a process that starts, a Lease that expires, a backoff. */
 export const longPatience = 120_000;
 
+/** A check that starts a program would otherwise keep a processor busy. The pause adds at most a tenth to the wait. */
+function pauseMs(checkMs: number, waitedMs: number): number {
+  return checkMs < 50 ? 20 : Math.max(20, Math.min(4 * checkMs, waitedMs / 10, 1_000));
+}
+
 /**
- * Polls `check` every 20 ms, and resolves with its first result that is neither undefined nor false. After `within`
+ * Polls `check`, and resolves with its first result that is neither undefined nor false. After `within`
  * milliseconds, rejects with the last error from `check` or with a timeout message. An error only means "not yet", so
  * `check` is no place to assert what must hold throughout.
  */
@@ -19,9 +24,10 @@ export async function eventually<T>(
   within: number,
   check: () => Promise<T | undefined | false> | T | undefined | false,
 ): Promise<T> {
-  const end = performance.now() + within;
+  const start = performance.now();
   let last: unknown;
   for (;;) {
+    const asked = performance.now();
     try {
       const found = await check();
       if (found !== undefined && found !== false) return found;
@@ -29,7 +35,8 @@ export async function eventually<T>(
     } catch (error) {
       last = error;
     }
-    if (performance.now() > end) throw new Error(`not within ${within} ms: ${what}`, { cause: last });
-    await delay(20);
+    const now = performance.now();
+    if (now - start > within) throw new Error(`not within ${within} ms: ${what}`, { cause: last });
+    await delay(pauseMs(now - asked, now - start));
   }
 }

@@ -73,6 +73,8 @@ async function main(): Promise<boolean> {
     return true;
   }
   if (values.integration) for (const line of await describeNeeds(process.env)) say(line);
+  // The API servers, the type checker and the linter are Go programs. This trades memory for processor time.
+  process.env["GOGC"] ??= "250";
   if (!(await runScript("build"))) return false;
   const files = positionals.length > 0 ? positionals : findTests(values.integration);
   const directory = await mkdtemp(join(tmpdir(), "test-run-"));

@@ -8,6 +8,7 @@ import {
   mkdtemp,
   readdir,
   readFile,
+  readlink,
   rename,
   rm,
   symlink,
@@ -253,6 +254,8 @@ export async function prepareCluster(
   const folder = await prepareBinaries(environment, progress, nodeBinaries);
   if (plane === undefined || folder === undefined) return undefined;
   for (const { name } of controlPlaneBinaries.modules.flatMap(({ binaries }) => binaries)) {
+    // Another process may be using the link.
+    if ((await readlink(join(folder, name)).catch(() => "")) === join(plane, name)) continue;
     await rm(join(folder, name), { force: true });
     await symlink(join(plane, name), join(folder, name));
   }
