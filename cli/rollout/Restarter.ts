@@ -68,6 +68,8 @@ export class Restarter {
   /** Removals whose pods are not back. A request that got no response may have taken effect. */
   readonly #open = new Map<RestartStep, Removal>();
   readonly #backUnready = new Set<string>();
+  /** The pods that mattered to a removal. A pod that has no replacement yet can't tell its network. */
+  readonly #neighbors = new Set<string>();
   #latest: Survey | undefined;
 
   constructor(steps: readonly RestartStep[], options: RestarterOptions) {
@@ -99,6 +101,7 @@ export class Restarter {
     const targets = validators.filter(({ pod }) => this.#controllers.has(controllerReference(pod)?.uid));
     const down = validators.filter((one) => !isVoting(one) && isDown(one, survey));
     const matters = (one: Validator): boolean =>
+      this.#neighbors.has(one.name) ||
       targets.some((target) => target === one || neighborsOf(target, survey).includes(one));
     return [...new Set([...removed, ...down.filter(matters).map(({ name }) => name)])];
   }
@@ -130,6 +133,7 @@ export class Restarter {
     if (objection) return objection;
     const removal = describeRemoval(turn.step, turn.validator, survey);
     this.#open.set(turn.step, removal);
+    for (const { name } of neighborsOf(turn.validator, survey)) this.#neighbors.add(name);
     const answer = await requestRemoval(turn.validator.pod, { ...options, dryRun: false }, context);
     if (!["admitted", "unavailable", "gone"].includes(answer.state)) this.#open.delete(turn.step);
     const refusal = readAnswer(answer, turn, survey);

@@ -3,7 +3,7 @@ import { describe, it } from "node:test";
 import { agentOf } from "../../../cli/cluster/podContainers.ts";
 import { labels } from "../../../lib/contract/names.ts";
 import { isReady } from "../../../webhook/provision/survey/podHealth.ts";
-import { interruptedAt, printedCommand, CoresInRollout } from "./CoresInRollout.ts";
+import { interruptedAt, onLine, printedCommand, CoresInRollout } from "./CoresInRollout.ts";
 
 function core(tag: string): object {
   return { spec: { containers: [{ name: "core", image: `stellar-core:${tag}` }] } };
@@ -97,6 +97,14 @@ describe("after Ctrl-C", () => {
     });
     await scene.clock.advance(660_000);
     assert.match((await scene.run("--yes --restart=all -l !other")).output, /4 restarted\.\n$/);
+  });
+
+  it("a run names a neighbor that went down while the evicted pod has no replacement", async () => {
+    const scene = await CoresInRollout.open("abcd");
+    scene.cluster.delays.create = 600_000;
+    const terminal = onLine(/evicted/, () => scene.cluster.crash("d-0"));
+    const { error } = await scene.run("--yes --restart=all --timeout=60s -l app=a", undefined, terminal);
+    assert.match(error, /Still down: stellar\/a-0, stellar\/d-0\./);
   });
 
   it("a run with nothing to do names the pod that is still down", async () => {
