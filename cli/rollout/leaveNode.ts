@@ -13,10 +13,12 @@ type ClusterNode = KubeObject & Wire<V1Node>;
 const hostnameLabel = "kubernetes.io/hostname";
 
 /**
- * Keeps new pods off a node, as a cordon does. The operator ignores it, whereas it evicts its pods from a cordoned
- * node unless budgets refuse that (run with Stellar-K8s 76a25f3).
+ * This taint keeps new pods off a node, as a cordon does. The operator ignores it, whereas it evicts its pods from a
+ * cordoned node unless budgets refuse that (run with Stellar-K8s 76a25f3).
  */
-const leaveTaint = "stellar-validators-leave:NoSchedule";
+const leaveKey = "stellar-validators-leave";
+
+const leaveTaint = `${leaveKey}:NoSchedule`;
 
 /** A misspelled node is an error, not a rollout with nothing to do. @throws CommandError */
 export async function readNode(name: string, { api, signal }: RolloutContext): Promise<ClusterNode> {
@@ -57,7 +59,9 @@ export function findNodeRefusal(
   const isTainted = node.spec?.taints?.some(({ key, effect }) => `${key}:${effect}` === leaveTaint);
   if (node.spec?.unschedulable || isTainted || restarts.length === 0) return undefined;
   const advice = validators.some((pod) => pod.spec?.nodeName === name && isOperatorsPod(pod))
-    ? `a cordon makes the operator try to evict all its pods there, so first run: kubectl taint node ${name} ${leaveTaint}`
+    ? `a cordon makes the operator try to evict all its pods there, so use a taint ` +
+      `(uncordon leaves it; remove it later with: kubectl taint node ${name} ${leaveKey}-); ` +
+      `first run: kubectl taint node ${name} ${leaveTaint}`
     : `first run: kubectl cordon ${name}`;
   return `nothing was changed, because new pods could start on node ${name} again; ${advice}`;
 }

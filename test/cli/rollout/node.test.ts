@@ -72,7 +72,7 @@ describe("rollout --restart --node", () => {
     for (const line of [move, `${move} -l !app.kubernetes.io/managed-by`])
       assert.match(
         (await scene.run(line)).error,
-        /first run: kubectl taint node old stellar-validators-leave:NoSchedule$/,
+        /uncordon.*kubectl taint node old stellar-validators-leave-.*first run: kubectl taint node old stellar-validators-leave:NoSchedule$/,
       );
     assert.deepEqual(scene.cluster.history, []);
   });
