@@ -5,9 +5,6 @@ import { TimerHeap } from "./TimerHeap.ts";
 /** The wall clock of a virtual clock at its start. */
 export const virtualEpochMs = Date.UTC(2026, 0, 1);
 
-/** Turns of the event loop that `advance` leaves to the work of one timer. */
-const turnsPerTimer = 20;
-
 /** Timers that `runUntil` runs in one turn of the event loop. */
 const timersPerTurn = 100;
 
@@ -18,10 +15,9 @@ interface Run {
   readonly reject: (error: unknown) => void;
 }
 
-/** Runs all ready tasks before time advances. */
-async function drain(): Promise<void> {
-  for (let turn = 0; turn < turnsPerTimer; turn += 1)
-    await new Promise<void>((resolve) => setImmediate(resolve));
+/** Runs all ready tasks before time advances: Node drains its microtasks before an immediate. */
+function drain(): Promise<void> {
+  return new Promise((resolve) => setImmediate(resolve));
 }
 
 /** A clock that only the test advances. Timers run in order, and each timer's work finishes before the next runs. */
@@ -79,7 +75,7 @@ export class VirtualClock implements Clock {
     };
   }
 
-  /** Moves time forward by `milliseconds`. The event loop turns between two timers, so their work may include I/O. */
+  /** Moves time forward by `milliseconds`. The event loop turns once between two timers; nothing waits for I/O. */
   async advance(milliseconds: number): Promise<void> {
     const end = this.#time + milliseconds;
     do await drain();
@@ -87,7 +83,7 @@ export class VirtualClock implements Clock {
   }
 
   /**
-   * Moves monotonic time to `end`, much faster than `advance`, for work that waits only for promises and this clock.
+   * Moves monotonic time to `end`, faster than `advance`, for work that waits only for promises and this clock.
    * Node drains its microtasks between immediates, so each timer gets its own immediate. Many are queued at once to
    * save turns of the event loop. The next call uses the leftovers.
    */
