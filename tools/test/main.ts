@@ -1,5 +1,4 @@
-import { spawn } from "node:child_process";
-import { once } from "node:events";
+import { execFile } from "node:child_process";
 import { mkdtemp, rm } from "node:fs/promises";
 import { availableParallelism, tmpdir } from "node:os";
 import { join, resolve } from "node:path";
@@ -34,15 +33,33 @@ const concurrency = Math.min(2 * availableParallelism(), 8);
 /** Ends a file that hangs. It says nothing about speed. */
 const timeout = 30 * 60_000;
 
+/** Tests in virtual time make much short-lived garbage. A larger young generation collects it less often. */
+const execArgv = ["--min-semi-space-size=32", "--max-semi-space-size=64"];
+
 /** Slow files start first, each in its own process. */
 const isSlow = (file: string): boolean => isIntegration(file) || file.startsWith("test/system/mainJob");
 
 const say = (line: string): void => console.log(`# ${line}`);
 
-async function runScript(name: string): Promise<boolean> {
-  const [code] = await once(spawn("npm", ["run", "--silent", name], { stdio: "inherit" }), "close");
-  say(`npm run ${name}: ${code === 0 ? "passed" : "FAILED"}`);
-  return code === 0;
+interface ScriptResult {
+  readonly name: string;
+  readonly passed: boolean;
+  readonly output: string;
+}
+
+/** Holds the output back, so that it does not mix with that of the tests. */
+function runScript(name: string): Promise<ScriptResult> {
+  return new Promise((done) => {
+    execFile("npm", ["run", "--silent", name], { maxBuffer: Infinity }, (error, stdout, stderr) =>
+      done({ name, passed: error === null, output: stdout + stderr || (error?.message ?? "") }),
+    );
+  });
+}
+
+function report({ name, passed, output }: ScriptResult): boolean {
+  console.log(output.trimEnd());
+  say(`npm run ${name}: ${passed ? "passed" : "FAILED"}`);
+  return passed;
 }
 
 async function runTests(files: readonly string[], directory: string): Promise<boolean> {
@@ -51,9 +68,9 @@ async function runTests(files: readonly string[], directory: string): Promise<bo
   const { slow = [], quick = [] } = Object.groupBy(files, (file) => (isSlow(file) ? "slow" : "quick"));
   const processes = [
     ...slow.map((file) => resolve(file)),
-    ...(await shareProcesses(quick, 2 * concurrency, directory)),
+    ...(await shareProcesses(quick, 3 * concurrency, directory)),
   ];
-  const tests = run({ files: processes, concurrency, timeout, signal: interrupted.signal });
+  const tests = run({ files: processes, concurrency, execArgv, timeout, signal: interrupted.signal });
   const skipped = skippedTests(tests);
   let passed = false;
   tests.on("test:summary", ({ file, success }) => {
@@ -75,7 +92,7 @@ async function main(): Promise<boolean> {
   if (values.integration) for (const line of await describeNeeds(process.env)) say(line);
   // The API servers, the type checker and the linter are Go programs. This trades memory for processor time.
   process.env["GOGC"] ??= "250";
-  if (!(await runScript("build"))) return false;
+  if (!report(await runScript("build"))) return false;
   const files = positionals.length > 0 ? positionals : findTests(values.integration);
   const directory = await mkdtemp(join(tmpdir(), "test-run-"));
   let planes = withoutPlanes(
@@ -86,9 +103,12 @@ async function main(): Promise<boolean> {
       planes = await sharePlanes(directory, say);
     const scratch = { TMPDIR: directory, NODE_COMPILE_CACHE: join(directory, "compiled") };
     Object.assign(process.env, planes.environment, scratch);
-    const checked = values.integration || values["no-check"] || (await runScript("check"));
-    const passed = await runTests(files, directory);
-    say(`${checked ? "" : "npm run check FAILED, see above; "}${process.uptime().toFixed(0)} s in all`);
+    const [passed, check] = await Promise.all([
+      runTests(files, directory),
+      values.integration || values["no-check"] ? undefined : runScript("check"),
+    ]);
+    const checked = check === undefined || report(check);
+    say(`${passed ? "" : "tests FAILED, see above; "}${process.uptime().toFixed(0)} s in all`);
     return checked && passed;
   } finally {
     await planes.close();
