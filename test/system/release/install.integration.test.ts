@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
-import { cp, glob, mkdir, mkdtemp, readdir, readFile, rm, stat, writeFile } from "node:fs/promises";
+import { cp, glob, mkdir, mkdtemp, readdir, readFile, rm, stat, symlink, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { after, before, describe, it } from "node:test";
@@ -101,8 +101,11 @@ describe("a fresh clone, with npm and its registry", { timeout: 3_600_000 }, () 
   });
 
   it("is run from its Git URL by npx", async () => {
-    // npx keeps the package in its cache.
+    // npx keeps the package in its cache, so it gets its own, which shares only the downloads.
     const cache = await emptyFolder("cache");
+    const downloads = join((await run(scratch, "npm", "config", "get", "cache")).trim(), "_cacache");
+    await mkdir(downloads, { recursive: true });
+    await symlink(downloads, join(cache, "_cacache"));
     const output = await run(scratch, "npx", "--yes", "--cache", cache, url, "--help");
     assert.match(output, /^Usage: kubectl stellar-peers/m);
   });

@@ -8,6 +8,9 @@ export const userEnvironment: NodeJS.ProcessEnv = {
     .split(delimiter)
     .filter((folder) => !folder.includes("node_modules"))
     .join(delimiter),
+  // What `npm ci` has just downloaded needs no second request, and no audit.
+  npm_config_prefer_offline: "true",
+  npm_config_audit: "false",
 };
 
 /** A user's environment with these folders first in PATH, and a `node` that is too old and runs nothing. */

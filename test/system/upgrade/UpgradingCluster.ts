@@ -14,12 +14,17 @@ import type { ConfigMap } from "../../../lib/kube/KubeObject.ts";
 import { systemClock } from "../../../lib/runtime/Clock.ts";
 import { isCanonical } from "../../../webhook/provision/plan/list/listIntegrity.ts";
 import { RecordedTerminal } from "../../../testkit/programs/RecordedTerminal.ts";
+import { callServer } from "../../../testkit/api/control-plane/callServer.ts";
 import { type ControlPlane, useControlPlane } from "../../../testkit/api/control-plane/useControlPlane.ts";
 import { eventually, longPatience } from "../../../testkit/time/eventually.ts";
 import { peersObjects } from "../../../testkit/api/peersObjects.ts";
 import { RealPlane } from "../../../testkit/cluster/planes.ts";
 import { Installation, release } from "./Installation.ts";
 import { everyone, MixedAgents, namespace, validators } from "./MixedAgents.ts";
+
+interface StoredObject extends Pick<ConfigMap, "metadata" | "data"> {
+  readonly webhooks?: readonly { readonly clientConfig: { readonly caBundle?: string } }[];
+}
 
 /** Retries an assertion, with pauses that leave the processor to the programs under test. */
 export async function holds(what: string, assertion: () => Promise<void>): Promise<void> {
@@ -81,22 +86,34 @@ export class UpgradingCluster {
 
   /** Identifies what must outlive every upgrade and rollback: objects that are never recreated, the CA and links. */
   async stored(): Promise<unknown> {
-    const columns = "custom-columns=KIND:.kind,NAME:.metadata.name,UID:.metadata.uid";
-    const get = (...args: string[]): Promise<string> =>
-      this.control.kubectl(["get", "-n", names.namespace, ...args]);
+    const own = `namespaces/${names.namespace}`;
+    const leases = await this.#items(`/apis/coordination.k8s.io/v1/${own}/leases`);
+    const certificates = await this.#items(`/apis/cert-manager.io/v1/${own}/certificates`);
+    const secrets = await this.#items(`/api/v1/${own}/secrets?labelSelector=owner!%3Dhelm`);
+    const [configuration] = await this.#items(
+      `/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations?fieldSelector=metadata.name%3D${release}`,
+    );
+    const trusted = configuration?.webhooks?.map(({ clientConfig }) => clientConfig.caBundle) ?? [];
+    assert.ok(leases.length > 0 && secrets.length + certificates.length > 0 && trusted.some(Boolean));
     return {
       list: [(await this.list()).metadata.uid, (await this.list(namespace)).metadata.uid],
-      objects: await get("leases,certificates.cert-manager.io", "-o", columns).catch(() =>
-        get("leases", "-o", columns),
-      ),
-      secrets: await get("secrets", "-l", "owner!=helm", "-o", "jsonpath={.items[*]['metadata.uid','data']}"),
-      trusted: await get(
-        "mutatingwebhookconfiguration",
-        release,
-        "-o",
-        "jsonpath={..caBundle}{..inject-ca-from}",
-      ),
+      objects: [...leases, ...certificates, ...secrets].map(({ metadata, data }) => [
+        metadata.name,
+        metadata.uid,
+        data,
+      ]),
+      trusted,
+      injectedFrom: configuration?.metadata.annotations?.["cert-manager.io/inject-ca-from"],
     };
+  }
+
+  /** Empty if the server lacks the resource. */
+  async #items(path: string): Promise<readonly StoredObject[]> {
+    const { url, ca, token } = this.control;
+    const { status, text } = await callServer({ url, ca, token, method: "GET", path });
+    if (status === 404) return [];
+    assert.equal(status, 200, text);
+    return (JSON.parse(text) as { readonly items: readonly StoredObject[] }).items;
   }
 
   /** `status` of this tree. It asks agents on loopback, which the API server refuses to proxy to. */
