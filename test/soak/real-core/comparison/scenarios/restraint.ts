@@ -142,18 +142,25 @@ export const inboundFull = keptApartBy(
   () => ({ inboundSlots: 1 }),
 );
 
-/** The cure that an agent names when it may not drop: each Core restarts with its siblings in PREFERRED_PEER_KEYS. */
-async function preferKeys(network: RoutedNetwork) {
+/** An agent whose Core is healthy looks at it this often, so it notices a restart of Core's container no sooner. */
+const lookSeconds = 30;
+
+/**
+ * The cure that an agent names when it may not drop: each Core restarts with its siblings in PREFERRED_PEER_KEYS,
+ * in a new pod or beside the same agent.
+ */
+async function preferKeys(network: RoutedNetwork, restarts: "pods" | "cores") {
   await startFull(network, "never", () => ({}));
   await network.pass(limit);
   const { validators } = network;
   const peers = await Promise.all(validators.map(async (each) => (await each.status()).apply.peers));
   const refused = peers.flat().filter(({ refusal }) => refusal?.reason === "slots-full").length;
   const preferredKeys = validators.map(({ core }) => core.key);
-  await Promise.all(validators.map(({ core }) => core.stop()));
+  await Promise.all(validators.map((each) => (restarts === "pods" ? each : each.core).stop()));
   for (const { core } of validators) await core.reconfigure({ preferredKeys });
   await startCores(network);
-  const time = await timeToConnect(network, limit);
+  if (restarts === "pods") for (const validator of validators) validator.startAgent();
+  const time = await timeToConnect(network, 2 * limit);
   await network.pass(limit);
   return { refused, time, pairs: await countPairs(network) };
 }
@@ -163,21 +170,28 @@ export const takenSlots: Comparison = {
   title:
     "public peers hold all outbound slots, agents may not drop, and then the Cores prefer each other's keys",
   play: async (repeat) => {
-    const agents = await repeat("agents", preferKeys);
-    const refused = agents.map((run) => run.refused);
-    const times = agents.map((run) => run.time);
-    const pairs = agents.map((run) => run.pairs);
+    const [pods, cores] = await Promise.all([
+      repeat("pods", (network) => preferKeys(network, "pods")),
+      repeat("cores", (network) => preferKeys(network, "cores")),
+    ]);
+    const refused = [...pods, ...cores].map((run) => run.refused);
+    const pairs = [...pods, ...cores].map((run) => run.pairs);
+    const connected = (restarted: string, runs: typeof pods, seconds: number): BoundedRow => {
+      const times = runs.map((run) => run.time);
+      return {
+        measured: `3 of 3 pairs, once preferred, if ${restarted} restart`,
+        agents: inSeconds(times, 2 * limit),
+        bound: atMost(times, seconds, " s"),
+      };
+    };
     return [
       {
         measured: "peers reported as slots-full, of 6",
         agents: refused.join(", "),
         bound: atLeast(refused, 6),
       },
-      {
-        measured: "3 of 3 pairs, once preferred",
-        agents: inSeconds(times, limit),
-        bound: atMost(times, connectSeconds, " s"),
-      },
+      connected("the pods", pods, connectSeconds),
+      connected("only the Cores", cores, lookSeconds),
       { measured: `pairs ${limit} s later`, agents: pairs.join(", "), bound: atLeast(pairs, 3) },
     ];
   },
