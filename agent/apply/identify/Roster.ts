@@ -28,7 +28,7 @@ export interface Standing {
 export interface RosterView extends QuorumAssessment {
   /** The plan, with the validators that matter to Core's quorum. */
   readonly planned: readonly AnyPeer[];
-  /** By peerString. Empty if the quorum is all listed, because no dial then has to make way for another. */
+  /** By peerString. Empty if every member is listed, because no dial then has to make way for another. */
   readonly standings: ReadonlyMap<string, Standing>;
   /** The node ids that validators are known by, or claim, by peerString. */
   readonly nodeIds: ReadonlyMap<string, string>;
@@ -64,7 +64,7 @@ function identityKey(peer: AnyPeer): string {
 }
 
 /**
- * Finds out whether Core's quorum set is all listed. The list has no node ids, so they come from Core's connections.
+ * Finds the listed members of Core's quorum set. The list has no node ids, so they come from Core's connections.
  * While a member is unaccounted for, the agent also asks each unconnected validator until it has answered once.
  */
 export class Roster {
