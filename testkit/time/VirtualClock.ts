@@ -5,6 +5,9 @@ import { TimerHeap } from "./TimerHeap.ts";
 /** The wall clock of a virtual clock at its start. */
 export const virtualEpochMs = Date.UTC(2026, 0, 1);
 
+/** Turns of the event loop that `advanceWithIo` leaves to the work of one timer. */
+const turnsForIo = 20;
+
 /** Timers that `runUntil` runs in one turn of the event loop. */
 const timersPerTurn = 100;
 
@@ -75,15 +78,22 @@ export class VirtualClock implements Clock {
     };
   }
 
-  /** Moves time forward by `milliseconds`. The event loop turns once between two timers; nothing waits for I/O. */
+  /** Moves time forward by `milliseconds`, for work that waits only for promises and this clock. */
   async advance(milliseconds: number): Promise<void> {
     const end = this.#time + milliseconds;
     do await drain();
     while (this.#step(end));
   }
 
+  /** The same, but slower. Sockets and files get a chance to act between two timers, but no guarantee. */
+  async advanceWithIo(milliseconds: number): Promise<void> {
+    const end = this.#time + milliseconds;
+    do for (let turn = 0; turn < turnsForIo; turn += 1) await drain();
+    while (this.#step(end));
+  }
+
   /**
-   * Moves monotonic time to `end`, faster than `advance`, for work that waits only for promises and this clock.
+   * Moves monotonic time to `end`, faster than `advance`, for one caller at a time.
    * Node drains its microtasks between immediates, so each timer gets its own immediate. Many are queued at once to
    * save turns of the event loop. The next call uses the leftovers.
    */

@@ -88,7 +88,7 @@ describe("Core's admin HTTP", () => {
     assert.deepEqual(await alice.connect("10.0.0.2", 11_625, never), { ok: true, value: undefined });
     const entry = { address: "10.0.0.2:11625", direction: "outbound" };
     assert.deepEqual(await connectionsOf(alice), [{ ...entry, id: "", authenticated: false }]);
-    await clock.advance(200);
+    await clock.advanceWithIo(200);
     assert.deepEqual(await connectionsOf(alice), [
       { ...entry, id: "bob", authenticated: true, ageSeconds: 0 },
     ]);
@@ -219,9 +219,9 @@ describe("Core's admin HTTP", () => {
       const { api, server } = await serve(answer);
       const result = api.info(never);
       await eventually("the request came", patience, () => server.requests.length === 1);
-      await clock.advance(deadline - 1);
+      await clock.advanceWithIo(deadline - 1);
       assert.equal(server.closed, 0);
-      await clock.advance(1);
+      await clock.advanceWithIo(1);
       assert.equal(reasonOf(await result), "timeout");
       await eventually("the connection ended", patience, () => server.closed === 1);
     });
@@ -232,9 +232,9 @@ describe("Core's admin HTTP", () => {
     const sent = ["/info", "/peers?fullkeys=true", "/connect?peer=10.0.0.2&port=11625"];
     for (const [index, result] of results.entries()) {
       await eventually("its turn came", patience, () => server.requests.length === index + 1);
-      await clock.advance(deadline - 1);
+      await clock.advanceWithIo(deadline - 1);
       assert.deepEqual(server.requests, sent.slice(0, index + 1));
-      await clock.advance(1);
+      await clock.advanceWithIo(1);
       assert.equal(reasonOf(await result), "timeout");
     }
   });

@@ -159,7 +159,7 @@ describe("the list in a mounted directory", () => {
     // Write inside the set's directory, which is not watched.
     await writeFile(join(mounted.path, "..data", "revision"), "1.3");
     await eventually("it reads again", patience, async () => {
-      await clock.advance(15_000);
+      await clock.advanceWithIo(15_000);
       return scene.revision === "1.3" && heartbeat.overdue() === 0;
     });
   });
@@ -169,13 +169,13 @@ describe("the list in a mounted directory", () => {
     const clock = new VirtualClock();
     const scene = open(mounted.path, clock);
     await scene.refuses("unreadable");
-    for (let read = 0; read < 3; read += 1) await clock.advance(15_000);
+    for (let read = 0; read < 3; read += 1) await clock.advanceWithIo(15_000);
     assert.equal(scene.metrics.times("rejected unreadable"), 1);
     assert.equal(scene.log.about("list.rejected").length, 1);
     await rm(join(mounted.path, "peers.json"), { recursive: true });
     await mounted.swap(files(1, "1.1"));
     await eventually("it reads again", patience, async () => {
-      await clock.advance(15_000);
+      await clock.advanceWithIo(15_000);
       return scene.revision === "1.1";
     });
     assert.equal(scene.list.status().refusal, undefined);

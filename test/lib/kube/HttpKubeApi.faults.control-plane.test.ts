@@ -168,9 +168,9 @@ describe("HttpKubeApi with a failing server", { skip: control.skip }, () => {
     let error: ApiError | undefined;
     void failure(api.get(system, { signal, deadline: 300 })).then((failed) => (error = failed));
     await eventually("the call is under way", patience, () => proxy.requests.length === 1);
-    await clock.advance(299);
+    await clock.advanceWithIo(299);
     assert.ok(!error, "it failed before its deadline");
-    await clock.advance(1);
+    await clock.advanceWithIo(1);
     const { status, reason } = await eventually("it fails", patience, () => error);
     assert.deepEqual([status, reason], [0, "Timeout"]);
     proxy.fault = () => undefined;
@@ -186,9 +186,9 @@ describe("HttpKubeApi with a failing server", { skip: control.skip }, () => {
     await eventually("the watch speaks", patience, () => watch.events.length > 0);
     line.hang();
     const call = failure(api.get(system, { signal, deadline: 2_000 }));
-    await clock.advance(2_000);
+    await clock.advanceWithIo(2_000);
     assert.equal((await call).reason, "Timeout");
-    await clock.advance(13_000);
+    await clock.advanceWithIo(13_000);
     await watch.done;
     const last = watch.events.at(-1);
     assert.ok(last?.type === "ENDED" && last.end.reason === "failed", JSON.stringify(last));

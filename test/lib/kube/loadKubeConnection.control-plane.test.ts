@@ -15,6 +15,7 @@ const control = await useControlPlane(import.meta.url);
 const system = { apiVersion: "v1", kind: "Namespace", name: "kube-system" };
 
 describe("a pod's account", { skip: control.skip }, () => {
+  // It only leaps. If its timers ran, a ping would time out before the real server has answered.
   const clock = new VirtualClock();
   const signal = neverAborted;
   let proxy: FaultyProxy;
@@ -69,7 +70,7 @@ describe("a pod's account", { skip: control.skip }, () => {
     assert.equal(await call(), 200);
     const rotated = await otherToken();
     await mount("token", rotated);
-    await clock.advance(59_000);
+    clock.leap(59_000);
     assert.equal(await call(), 403);
     assert.equal(proxy.requests.at(-1)?.authorization, `Bearer ${rotated}`);
     assert.equal(proxy.handshakes, 1);
@@ -82,7 +83,7 @@ describe("a pod's account", { skip: control.skip }, () => {
     assert.equal(await call(), 0);
     assert.equal(await call(), 0);
     await mount("ca.crt", proxy.ca);
-    await clock.advance(59_000);
+    clock.leap(59_000);
     assert.equal(await call(), 200);
   });
 
@@ -90,7 +91,7 @@ describe("a pod's account", { skip: control.skip }, () => {
     const old = proxy.ca;
     await proxy.renewAuthority();
     await mount("ca.crt", `${old}\n${proxy.ca}`);
-    await clock.advance(59_000);
+    clock.leap(59_000);
     assert.equal(await call(), 200);
   });
 });

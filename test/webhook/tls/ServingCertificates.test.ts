@@ -35,7 +35,7 @@ describe("a serving certificate", () => {
   /** Key generation takes real time, so keep the loops running in the meantime. */
   const until = async (what: string, condition: () => boolean): Promise<unknown> =>
     eventually(what, longPatience, async () => {
-      await clock.advance(1_000);
+      await clock.advanceWithIo(1_000);
       return condition();
     });
   /** The CA's Secret, as another replica wrote it. */
@@ -106,7 +106,7 @@ describe("a serving certificate", () => {
     const [before] = bundles();
     api.server.put(configuration);
     assert.notEqual(bundles()[0], before);
-    await clock.advance(5_000);
+    await clock.advanceWithIo(5_000);
     await eventually("it is back while time stands still", patience, () => bundles()[0] === before);
   });
 
@@ -154,7 +154,7 @@ describe("a serving certificate", () => {
     api.before = ({ verb }, signal) => (verb === "patch" ? clock.sleep(100, signal) : undefined);
     await start();
     await start(30);
-    await clock.advance(5_000);
+    await clock.advanceWithIo(5_000);
     const writes = api.calls.filter(({ verb }) => verb === "patch");
     assert.equal(writes.length, 1);
   });

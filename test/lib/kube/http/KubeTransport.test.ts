@@ -131,7 +131,7 @@ for (const protocol of Object.keys(protocols) as (keyof typeof protocols)[])
       for (const path of ["/a", "/b", "/c", "/d"]) {
         // A real request gives the older connection time to do its background work.
         assert.equal(await ask(transport, path, second), path);
-        await clock.advance(5_000);
+        await clock.advanceWithIo(5_000);
       }
       assert.equal(await ask(transport, "/e", second), "/e");
       assert.equal(body.destroyed, false);
