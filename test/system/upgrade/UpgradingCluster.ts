@@ -95,6 +95,13 @@ export class UpgradingCluster {
     );
     const trusted = configuration?.webhooks?.map(({ clientConfig }) => clientConfig.caBundle) ?? [];
     assert.ok(leases.length > 0 && secrets.length + certificates.length > 0 && trusted.some(Boolean));
+    // The chart of 0eaf7cd has no such annotation, so an upgrade may add it.
+    const source = configuration?.metadata.annotations?.["cert-manager.io/inject-ca-from"];
+    if (source !== undefined)
+      assert.ok(
+        certificates.some(({ metadata }) => source === `${names.namespace}/${metadata.name}`),
+        source,
+      );
     return {
       list: [(await this.list()).metadata.uid, (await this.list(namespace)).metadata.uid],
       objects: [...leases, ...certificates, ...secrets].map(({ metadata, data }) => [
@@ -103,7 +110,6 @@ export class UpgradingCluster {
         data,
       ]),
       trusted,
-      injectedFrom: configuration?.metadata.annotations?.["cert-manager.io/inject-ca-from"],
     };
   }
 
