@@ -68,7 +68,8 @@ async function runTests(files: readonly string[], directory: string): Promise<bo
   const { slow = [], quick = [] } = Object.groupBy(files, (file) => (isSlow(file) ? "slow" : "quick"));
   const processes = [
     ...slow.map((file) => resolve(file)),
-    ...(await shareProcesses(quick, 3 * concurrency, directory)),
+    // The last folders have the tests that wait on real sockets and files. Started last, they would wait alone.
+    ...(await shareProcesses(quick, 3 * concurrency, directory)).toReversed(),
   ];
   const tests = run({ files: processes, concurrency, execArgv, timeout, signal: interrupted.signal });
   const skipped = skippedTests(tests);
@@ -92,6 +93,7 @@ async function main(): Promise<boolean> {
   if (values.integration) for (const line of await describeNeeds(process.env)) say(line);
   // The API servers, the type checker and the linter are Go programs. This trades memory for processor time.
   process.env["GOGC"] ??= "250";
+  const checking = values.integration || values["no-check"] ? undefined : runScript("check");
   if (!report(await runScript("build"))) return false;
   const files = positionals.length > 0 ? positionals : findTests(values.integration);
   const directory = await mkdtemp(join(tmpdir(), "test-run-"));
@@ -103,11 +105,8 @@ async function main(): Promise<boolean> {
       planes = await sharePlanes(directory, say);
     const scratch = { TMPDIR: directory, NODE_COMPILE_CACHE: join(directory, "compiled") };
     Object.assign(process.env, planes.environment, scratch);
-    const [passed, check] = await Promise.all([
-      runTests(files, directory),
-      values.integration || values["no-check"] ? undefined : runScript("check"),
-    ]);
-    const checked = check === undefined || report(check);
+    const passed = await runTests(files, directory);
+    const checked = checking === undefined || report(await checking);
     say(`${passed ? "" : "tests FAILED, see above; "}${process.uptime().toFixed(0)} s in all`);
     return checked && passed;
   } finally {
