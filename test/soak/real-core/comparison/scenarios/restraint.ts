@@ -142,12 +142,9 @@ export const inboundFull = keptApartBy(
   () => ({ inboundSlots: 1 }),
 );
 
-/** An agent whose Core is healthy looks at it this often, so it notices a restart of Core's container no sooner. */
-const lookSeconds = 30;
-
 /**
  * The cure that an agent names when it may not drop: each Core restarts with its siblings in PREFERRED_PEER_KEYS,
- * in a new pod or beside the same agent.
+ * in a new pod or beside the same agent. That agent notices the restart only at its next look, up to 30 s later.
  */
 async function preferKeys(network: RoutedNetwork, restarts: "pods" | "cores") {
   await startFull(network, "never", () => ({}));
@@ -176,12 +173,12 @@ export const takenSlots: Comparison = {
     ]);
     const refused = [...pods, ...cores].map((run) => run.refused);
     const pairs = [...pods, ...cores].map((run) => run.pairs);
-    const connected = (restarted: string, runs: typeof pods, seconds: number): BoundedRow => {
+    const connected = (restarted: string, runs: typeof pods): BoundedRow => {
       const times = runs.map((run) => run.time);
       return {
         measured: `3 of 3 pairs, once preferred, if ${restarted} restart`,
         agents: inSeconds(times, 2 * limit),
-        bound: atMost(times, seconds, " s"),
+        bound: atMost(times, connectSeconds, " s"),
       };
     };
     return [
@@ -190,8 +187,8 @@ export const takenSlots: Comparison = {
         agents: refused.join(", "),
         bound: atLeast(refused, 6),
       },
-      connected("the pods", pods, connectSeconds),
-      connected("only the Cores", cores, lookSeconds),
+      connected("the pods", pods),
+      connected("only the Cores", cores),
       { measured: `pairs ${limit} s later`, agents: pairs.join(", "), bound: atLeast(pairs, 3) },
     ];
   },
