@@ -10,7 +10,7 @@ import type { Lease } from "../../../lib/kube/election/Lease.ts";
 import type { ConfigMap } from "../../../lib/kube/KubeObject.ts";
 import type { CoreModel } from "../../../testkit/core/fake/CoreModel.ts";
 import { peersObjects } from "../../../testkit/api/peersObjects.ts";
-import { ableToDial, isPromised, leavesRoom } from "./promisedConnections.ts";
+import { ableToDial, isPromised, mustPlan } from "./promisedConnections.ts";
 import type { ValidatorPod } from "./Validator.ts";
 import type { Simulation } from "./Simulation.ts";
 
@@ -212,15 +212,11 @@ export function missingConnections(world: Simulation): readonly MissingConnectio
   return running.flatMap((from) => {
     const { pod } = from;
     const others = running.filter((other) => other.pod !== pod && other.pod.network === pod.network);
-    const planned =
-      others.length + (world.peering.isCrowded(pod.core) ? world.peering.staticPeers.length : 0);
     const direct = neighbours(pod.core);
     const isMissing = ({ pod: { core } }: Running): boolean => {
       if (direct.includes(core)) return false;
       const able = ableToDial(world, pod, core);
-      const isPlanned = able.some(
-        (each) => planned <= each.maxDialedPeers && !leavesRoom(world, each, each === pod ? core : pod.core),
-      );
+      const isPlanned = able.some((each) => mustPlan(world, each, each === pod ? core : pod.core));
       return isPlanned || (able.length > 0 && !reachedFrom(pod.core).has(core));
     };
     return others.filter(isMissing).map((to) => ({ from, to }));

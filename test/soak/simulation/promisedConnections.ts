@@ -79,7 +79,7 @@ function mayMakeRoom(world: Simulation, pod: ValidatorPod, other: CoreModel): bo
  * validators, and the listed members don't satisfy Core's quorum set. For a stranger or the last slot, one unlisted
  * member is enough.
  */
-export function leavesRoom(
+function leavesRoom(
   { cluster, origins, peering }: Simulation,
   { agent, core, maxDialedPeers }: ValidatorPod,
   target: CoreModel,
@@ -118,11 +118,18 @@ export function ableToDial(world: Simulation, pod: ValidatorPod, other: CoreMode
   ];
 }
 
+/** True if the pod's agent has to plan `target`: it may dial the whole list, and need not leave room. */
+export function mustPlan(world: Simulation, pod: ValidatorPod, target: CoreModel): boolean {
+  const { cluster, peering } = world;
+  const others = cluster.running().filter((each) => each.pod !== pod && each.pod.network === pod.network);
+  const listed = others.length + (peering.isCrowded(pod.core) ? peering.staticPeers.length : 0);
+  return listed <= pod.maxDialedPeers && !leavesRoom(world, pod, target);
+}
+
 /**
  * True if the pod's Core must get a connection with `other` that either agent plans. Beside public peers, that takes a side
  * that has a free outbound slot, prefers the other, or may make room. Without public peers it always must.
  */
 export function isPromised(world: Simulation, pod: ValidatorPod, other: CoreModel): boolean {
-  // The other side may have used up its budget, and then plans no connection with this one.
-  return ableToDial(world, pod, other).some((each) => each === pod || !leavesRoom(world, each, pod.core));
+  return ableToDial(world, pod, other).some((each) => each === pod || mustPlan(world, each, pod.core));
 }
