@@ -129,6 +129,7 @@ async function loseThree(network: RoutedNetwork, agents: Population["agents"]): 
     validator.start();
     await network.pass(apartSeconds);
   }
+  for (const validator of network.validators) await agentIsUp(network, validator);
   await network.pass(joinSeconds);
   await nextLedger(network);
   const pairs = await countPairs(network);
@@ -146,14 +147,17 @@ async function loseThree(network: RoutedNetwork, agents: Population["agents"]): 
   });
 }
 
+/** Twelve Cores are quiet until nine of them run. The next network waits until this one has survived its loss. */
+const ringWeight = 28;
+
 export const thinRing: Comparison = {
   name: "thin-ring",
   title:
     "twelve validators are created one by one, a thirteenth is suspended, and the three worst placed vanish",
   play: async (repeat) => {
     const [agents, alone] = await Promise.all([
-      repeat("agents", (network) => loseThree(network, "auto"), 12),
-      repeat("alone", (network) => loseThree(network, undefined), 12),
+      repeat("agents", (network) => loseThree(network, "auto"), ringWeight),
+      repeat("alone", (network) => loseThree(network, undefined), ringWeight),
     ]);
     const pairs = agents.map((run) => run.pairs);
     const fatalLosses = agents.map((run) => run.fatalLosses);
