@@ -50,10 +50,13 @@ export interface Undo {
   readonly do: "undo";
   /** The node id of the peer that was dropped. */
   readonly droppedId: string;
-  /** The validator that got the slot, as validatorKey names it, and its connection if that has to go. */
+  /** The validator that the drop was for, as validatorKey names it. */
   readonly validator: string;
-  readonly taken: Connection | undefined;
+  /** The connection that has to go, if no slot is free. */
+  readonly holder: Connection | undefined;
   readonly restored: Connection;
+  /** An earlier attempt has reported and counted this undo. */
+  readonly isRetry: boolean;
 }
 
 export type SlotStep = PlainDrop | RoomDrop | Offer | Undo;

@@ -67,26 +67,26 @@ async function makeRoom({ bystanders, connection, target }: RoomDrop, context: S
   const { address, id } = answer;
   const isForeign = peer.nodeType !== "External" && !isOwnNamespace(peer, options.settings);
   dropBackoff.dropped({ validator, id, address, droppedId: connection.id, at }, isForeign);
-  const slots = snapshot.core.connections.filter(isOutbound).length;
+  const outboundIds = snapshot.core.connections.filter(isOutbound).map((each) => each.id);
   const hadQuorum = !lacksQuorum({ history, snapshot, wallTime: options.clock.now() });
-  droppedPeers.dropped({ connection, validator, validatorId: id, slots, bystanders, hadQuorum, at });
+  droppedPeers.dropped({ connection, validator, validatorId: id, outboundIds, bystanders, hadQuorum, at });
   if (before) refusals.dialed(peer.peerString, { ...before, outbound: before.outbound - 1 });
   // Dial at once: within 3 s, Core gives the slot to another peer (OverlayManagerImpl::tick).
   return dialPeer(dialAddressOf(address, target), options, history, signal);
 }
 
 async function undoDrop(
-  { droppedId, restored, taken, validator }: Undo,
+  { droppedId, holder, isRetry, restored, validator }: Undo,
   context: StepContext,
 ): Promise<void> {
   const { clock, events, log } = context.options;
   const { slots } = context.history;
-  if (taken) await requestDrop(taken, "undo", validator, context);
+  if (holder) await requestDrop(holder, "undo", validator, context);
   await dialOutside(restored, context);
   const now = clock.monotonic();
-  slots.droppedPeers.forget(droppedId);
-  slots.droppedPeers.spare(restored.id);
+  slots.droppedPeers.undoing(droppedId, restored);
   slots.nextDialAt = now + restoreMs;
+  if (isRetry) return;
   slots.undone = { ...restored, until: slots.dropBackoff.undone(validator, now).until };
   const note = `Core closed no ledger after ${restored.address} lost its slot to ${validator}, so the agent undid the drop; add ${restored.id} to PREFERRED_PEER_KEYS, or raise TARGET_PEER_CONNECTIONS`;
   log.warn(

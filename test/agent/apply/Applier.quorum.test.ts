@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { afterEach, describe, it } from "node:test";
+import type { CoreApi } from "../../../agent/core/CoreApi.ts";
 import type { Peer } from "../../../lib/contract/Peer.ts";
 import { CoreModel, type CoreModelOptions } from "../../../testkit/core/fake/CoreModel.ts";
 import { makeValidator } from "../../../testkit/fixtures/makeValidator.ts";
@@ -306,6 +307,9 @@ describe("an agent that makes room beside the relay of Core's quorum", () => {
     readonly waitMs?: number;
     /** What each peer that is no relay brings. */
     readonly transactionsPerSecond?: number;
+    /** The sibling is in the quorum set, so the agent yields no slot of it. Core still needs a vote from outside. */
+    readonly isMember?: boolean;
+    readonly wrap?: (core: CoreApi) => Partial<CoreApi>;
   }
 
   async function fillSlots({
@@ -313,15 +317,22 @@ describe("an agent that makes room beside the relay of Core's quorum", () => {
     preferredKeys = [],
     waitMs = 20_000,
     transactionsPerSecond = 0,
+    isMember = false,
+    wrap = () => ({}),
   }: Slots): Promise<CoreModel> {
-    const core = { outboundSlots: names.length, preferredKeys, passive: true, ...needing("v1", "top") };
+    const quorum = isMember
+      ? { quorumSet: { threshold: 3, members: ["v1", "v2", "top", "second"] } }
+      : needing("v1", "top");
+    const core = { outboundSlots: names.length, preferredKeys, passive: true, ...quorum };
     scene = new ApplierAmongCores({
       validators: 2,
       environment: { DROP_PEERS: "auto" },
       core,
+      wrap,
     });
     scene.join(makeValidator(2), { passive: true, ...needing("v2", "top") });
-    const top = startOutside("top", 100, needing("top"));
+    const top = startOutside("top", 100, isMember ? needing("second", "top") : needing("top"));
+    if (isMember) scene.network.connect(startOutside("second", 101, needing("second", "top")), top.address);
     scene.core.start();
     for (const [index, name] of names.entries()) {
       const peer = startOutside(
@@ -391,6 +402,80 @@ describe("an agent that makes room beside the relay of Core's quorum", () => {
       scene.events.map(({ reason }) => reason),
       ["DropUndone"],
     );
+  });
+
+  /** The agent will drop the relay. After its nth drop, Core's own dial gives the slot to the nth of `winners`. */
+  async function loseRaces(winners: readonly (string | undefined)[]): Promise<void> {
+    const addresses: Record<string, string> = {
+      v2: makeValidator(2).peerString,
+      newcomer: outsideAt(50),
+      another: outsideAt(51),
+      second: outsideAt(101),
+    };
+    await fillSlots({
+      names: ["idle-1", "idle-2", "relay"],
+      transactionsPerSecond: 2.5,
+      isMember: true,
+      wrap: (core) => ({
+        dropPeer: async (id, signal) => {
+          const result = await core.dropPeer(id, signal);
+          const address = addresses[winners[dropped().length - 1] ?? ""];
+          if (address === undefined) return result;
+          scene.network.connect(scene.core, address);
+          await scene.clock.sleep(50, signal);
+          return result;
+        },
+      }),
+    });
+    for (const [index, name] of ["newcomer", "another"].entries())
+      startOutside(name, 50 + index, { ...needing("nobody"), transactionsPerSecond: 5 });
+    scene.publish();
+  }
+
+  const undos = () => scene.status().drops?.undo;
+
+  const races = [
+    ["the sibling takes the slot that the undo has freed", [undefined, "v2"], ["v2", "v2"]],
+    ["an outside peer takes that slot", [undefined, "newcomer"], ["v2", "newcomer"]],
+    ["each of them takes it once", [undefined, "newcomer", "v2"], ["v2", "newcomer", "v2"]],
+  ] as const;
+  for (const [what, winners, holders] of races)
+    it(`restores the relay although ${what}`, async () => {
+      await loseRaces(winners);
+      const gap = await longestGap(minute);
+      assert.ok(gap <= 15, `${gap} s without a ledger`);
+      assert.deepEqual(dropped().slice(0, -1), ["relay", ...holders]);
+      assert.deepEqual(outbound().slice(1), ["relay", "v2"]);
+      assert.equal(scene.log.about("core.drop.undone").length, 1);
+    });
+
+  it("restores the relay although its slot went to an outside peer instead of the sibling", async () => {
+    await loseRaces(["newcomer", "another"]);
+    const gap = await longestGap(minute);
+    assert.ok(gap <= 15, `${gap} s without a ledger`);
+    assert.ok(outbound().includes("relay"));
+  });
+
+  it("takes no slot back from an outside member of the quorum set", async () => {
+    await loseRaces([undefined, "second"]);
+    await scene.clock.advance(3_000);
+    scene.network.coreAt(outsideAt(100))?.stop();
+    await scene.clock.advance(minute);
+    assert.deepEqual([dropped().includes("second"), outbound().includes("second")], [false, true]);
+  });
+
+  it("gives up an undo after three attempts", async () => {
+    await loseRaces([undefined, ...Array.from({ length: 10 }, () => "v2")]);
+    await scene.clock.advance(minute);
+    assert.equal(undos(), 3);
+  });
+
+  it("does not retry an undo whose peer is down, whoever takes the slot later", async () => {
+    await loseRaces([]);
+    for (let ms = 0; ms < minute && dropped().length === 0; ms += 100) await scene.clock.advance(100);
+    scene.network.coreAt(outsideAt(3))?.stop();
+    await scene.clock.advance(minute);
+    assert.deepEqual([undos(), ours()], [1, ["v2"]]);
   });
 
   it("does not blame a drop for a ledger that was late already", async () => {

@@ -394,6 +394,13 @@ export const mutants: readonly Mutant[] = [
     replace: "",
   },
   {
+    name: "an undo that loses its slot to Core's own dial is not retried",
+    seed: 59,
+    file: "agent/apply/slots/history/DroppedPeers.ts",
+    find: "const maxUndoAttempts = 3;",
+    replace: "const maxUndoAttempts = 1;",
+  },
+  {
     name: "Core's search for its quorum is disturbed",
     seed: 242,
     file: "agent/apply/slots/decideDrop.ts",

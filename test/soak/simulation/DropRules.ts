@@ -220,6 +220,9 @@ export class DropRules {
     if (this.#world.peering.isStatic(other)) return "which is a static peer";
     if (this.#isListed(agent, other)) return "which is alive and listed";
     if (direction === "inbound") return "which takes no outbound slot";
+    // An undo gives an outside peer's slot to another one.
+    if (!this.#world.origins.isValidator(other) && this.#droppedPeerRules.mayUndo(agent, other))
+      return undefined;
     const validators = kept.filter(
       (each) =>
         each.direction === "outbound" &&

@@ -19,6 +19,7 @@ interface DroppedPeer {
   /** Core's other outbound peers at that time. */
   readonly bystanders: readonly FakeConnection[];
   readonly run: CoreModel["tracking"];
+  readonly peerRun: CoreModel["tracking"];
   /** Core was closing ledgers. */
   readonly wasClosing: boolean;
   /** How often the agent has dialed it since. */
@@ -29,10 +30,17 @@ interface DroppedPeer {
   isPreferred: boolean;
   /** Core has soon connected to it again, asked or not. */
   hasReturned: boolean;
+  /** It held the slot of an earlier drop, and the agent's next dial was to undo that one. */
+  wasHolder: boolean;
 }
 
 function isConnected(core: CoreModel, peer: CoreModel): boolean {
   return core.options.network.connectionsOf(core).some(({ other }) => other === peer);
+}
+
+/** True if the peer had none of the slots that the drop left alone. */
+function cameAfter({ bystanders }: DroppedPeer, peer: CoreModel): boolean {
+  return !bystanders.some(({ other }) => other === peer);
 }
 
 /** Invariants for the outside peers that agents drop to make room: which, and what must follow. */
@@ -73,11 +81,13 @@ export class DroppedPeerRules {
       connection,
       bystanders: outboundOf(kept),
       run: core.tracking,
+      peerRun: connection.other.tracking,
       wasClosing: agent.look?.isClosing === true,
       dials: 0,
       isUndone: false,
       isPreferred: false,
       hasReturned: false,
+      wasHolder: false,
     };
     this.#dropped.set(agent, [...earlier, drop]);
     time.after(followsUpWithin, () => this.#checkFollowUp(agent, pod, drop));
@@ -92,6 +102,9 @@ export class DroppedPeerRules {
     const drops = this.#recent(agent).filter(({ bystanders, connection }) =>
       [connection, ...bystanders].some((each) => each.address === address),
     );
+    const last = this.#recent(agent).at(-1);
+    if (last && agent.look?.isClosing === false && last.at >= agent.look.at)
+      last.wasHolder = drops.some((each) => each.wasClosing && cameAfter(each, last.connection.other));
     const own = drops.findLast(({ connection }) => connection.address === address);
     if (!own) return drops.length > 0;
     own.dials += 1;
@@ -116,11 +129,9 @@ export class DroppedPeerRules {
         agent.look?.connections.some(({ other }) => other === drop.connection.other) === true;
   }
 
-  /** True if ledgers have stopped after a recent drop that gave the validator its slot. */
-  mayUndo(agent: SimulatedAgent, validator: CoreModel): boolean {
-    const isForIt = ({ bystanders }: DroppedPeer): boolean =>
-      !bystanders.some(({ other }) => other === validator);
-    return agent.look?.isClosing === false && this.#recent(agent).some(isForIt);
+  /** True if ledgers have stopped after a recent drop that may have given this peer its slot. */
+  mayUndo(agent: SimulatedAgent, holder: CoreModel): boolean {
+    return agent.look?.isClosing === false && this.#recent(agent).some((drop) => cameAfter(drop, holder));
   }
 
   /** The dropped peers that were soon back. Their agent can't tell that from a preference, even if a slot was free. */
@@ -169,16 +180,26 @@ export class DroppedPeerRules {
     return this.#dropped.get(agent)?.filter(({ at }) => at >= since) ?? [];
   }
 
+  /** True if Core has no free slot, and a peer that an undo may drop has taken one since the drop. */
+  #isSlotHeld(core: CoreModel, drop: DroppedPeer): boolean {
+    const outbound = outboundOf(core.options.network.connectionsOf(core));
+    const mayGo = ({ other }: FakeConnection): boolean =>
+      cameAfter(drop, other) && (this.#world.origins.isValidator(other) || !isInQuorumSet(core, other));
+    return outbound.length >= core.outboundSlots && outbound.some(mayGo);
+  }
+
   #checkFollowUp(agent: SimulatedAgent, { core }: ValidatorPod, drop: DroppedPeer): void {
     const { connection, dials, run, wasClosing } = drop;
     if (core.tracking !== run || !agent.isUndisturbed(followsUpWithin + 1_000)) return;
     const violated = (what: string): void =>
       this.#world.rules.violated(`${agent.process.name} has dropped ${connection.other.key}, and ${what}`);
-    if (dials === 0 && !drop.hasReturned) violated("has not offered it to Core again");
+    if (dials === 0 && !drop.hasReturned && !drop.wasHolder) violated("has not offered it to Core again");
     const isStalled = wasClosing && (core.database.closedAt ?? 0) <= drop.at && core.state === "Synced!";
+    if (!isStalled || isConnected(core, connection.other)) return;
     // A search may dial the same peer, but tells nobody that Core needs it.
-    const isUndone =
-      (drop.isUndone && agent.process.undoReportedAt > drop.at) || isConnected(core, connection.other);
-    if (isStalled && !isUndone) violated("has not undone that, although no ledger has closed since");
+    if (!drop.isUndone || agent.process.undoReportedAt <= drop.at)
+      violated("has not undone that, although no ledger has closed since");
+    else if (!drop.hasReturned && connection.other.tracking === drop.peerRun && this.#isSlotHeld(core, drop))
+      violated("its undo has left the slot to another peer, although no ledger has closed since");
   }
 }

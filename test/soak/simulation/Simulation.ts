@@ -2,7 +2,7 @@ import { freshForMs } from "../../../agent/PeerView.ts";
 import { formatLeaseHolder } from "../../../lib/contract/leaseHolder.ts";
 import type { KubeObject } from "../../../lib/kube/KubeObject.ts";
 import { defaultQuorum, majority } from "../../../testkit/core/fake/Consensus.ts";
-import type { CoreModel } from "../../../testkit/core/fake/CoreModel.ts";
+import type { CoreModel, RecordedDrop } from "../../../testkit/core/fake/CoreModel.ts";
 import { ModelProbe } from "../../../testkit/core/fake/ModelProbe.ts";
 import { CoreOrigins } from "./CoreOrigins.ts";
 import { CoreRules } from "./CoreRules.ts";
@@ -104,7 +104,7 @@ export class Simulation {
       podNames: this.source === "endpointslices",
       configure: (validator) => ({
         ...this.peering.configure(validator),
-        onDrop: (drop) => validator.pod && this.dropRules.dropped(validator.pod, drop),
+        onDrop: (drop) => validator.pod && this.#onDrop(validator.pod, drop),
       }),
       onPod: (validator, pod) => this.#onPod(validator, pod),
       onPodGone: (pod) => this.#onPodGone(pod),
@@ -331,6 +331,20 @@ export class Simulation {
     const { data } = copy ?? {};
     if (pod.agent) pod.agent.mount.bring(data);
     else swapMount(pod, data, this.time.monotonic());
+  }
+
+  /** Core's own tick may come between the drop and the dial of an undo (seen with v27.1.0), but not twice in a row. */
+  #onDrop(pod: ValidatorPod, drop: RecordedDrop): void {
+    const { agent, core } = pod;
+    const { address, other } = drop.connection;
+    const mayRace =
+      agent !== undefined &&
+      this.droppedPeerRules.mayUndo(agent, other) &&
+      core.drops.at(-2)?.connection.other !== other;
+    this.dropRules.dropped(pod, drop);
+    if (!mayRace || !this.random.chance(0.5)) return;
+    this.trace.add(core.key, `dials ${address} by itself`);
+    this.cluster.network.connect(core, address);
   }
 
   #onConnect(agent: SimulatedAgent, validator: Validator, pod: ValidatorPod, address: string): void {

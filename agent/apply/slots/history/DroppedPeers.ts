@@ -7,8 +7,8 @@ export interface DroppedPeer {
   /** The validator, as validatorKey names it, and the node id that it claimed. */
   readonly validator: string;
   readonly validatorId: string;
-  /** Core's outbound slots, all of which were in use. */
-  readonly slots: number;
+  /** The node ids of Core's outbound peers before the drop. They filled all slots. */
+  readonly outboundIds: readonly string[];
   readonly bystanders: readonly Connection[];
   /** Core was closing ledgers. */
   readonly hadQuorum: boolean;
@@ -16,10 +16,15 @@ export interface DroppedPeer {
   readonly at: number;
   /** `made`: the peer was offered to Core, which has yet to answer. `over`: it refused, or had a slot to spare. */
   readonly offer: "due" | "made" | "taken" | "over";
+  /** The peer that an undo has dialed, and how often. */
+  readonly undo?: { readonly restored: Connection; readonly attempts: number };
 }
 
 /** Ledgers that stop within this time of a drop are its fault. */
 const watchMs = 30_000;
+
+/** Each attempt to undo a drop may end a connection. */
+const maxUndoAttempts = 3;
 
 /** Follows the peers that were dropped to make room, and remembers those that must not be dropped again. */
 export class DroppedPeers {
@@ -52,22 +57,37 @@ export class DroppedPeers {
   offered(id: string, outbound: number): void {
     this.#recent = this.#recent.map((drop) =>
       drop.connection.id === id && drop.offer === "due"
-        ? { ...drop, offer: outbound < drop.slots ? "over" : "made" }
+        ? { ...drop, offer: outbound < drop.outboundIds.length ? "over" : "made" }
         : drop,
     );
   }
 
-  forget(id: string): void {
-    this.#recent = this.#recent.filter(({ connection }) => connection.id !== id);
+  /** Records an attempt to undo the drop of the peer with this node id. */
+  undoing(id: string, restored: Connection): void {
+    this.spare(restored.id);
+    this.#recent = this.#recent.map((drop) =>
+      drop.connection.id === id
+        ? { ...drop, offer: "over", undo: { restored, attempts: (drop.undo?.attempts ?? 0) + 1 } }
+        : drop,
+    );
   }
 
-  /** Reads Core's answers to the offers from its connections. */
+  /** Reads Core's answers to offers and undos from its connections. */
   observe(connections: readonly CorePeer[], now: number): void {
     this.#recent = this.#recent
-      .filter(({ at }) => now - at < watchMs)
+      .filter((drop) => now - drop.at < watchMs && !isUndoOver(drop, connections))
       .map((drop) => ({ ...drop, offer: offerAfter(drop, connections) }));
     for (const { connection, offer } of this.#recent) if (offer === "taken") this.spare(connection.id);
   }
+}
+
+/** True once the peer is back, or no further attempt is due. A dial that fails beside a free slot has another cause. */
+function isUndoOver({ outboundIds, undo }: DroppedPeer, connections: readonly CorePeer[]): boolean {
+  if (!undo) return false;
+  const { attempts, restored } = undo;
+  if (attempts >= maxUndoAttempts || connections.some(({ id }) => id === restored.id)) return true;
+  const isDialing = connections.some(({ address }) => address === restored.address);
+  return !isDialing && connections.filter(isOutbound).length < outboundIds.length;
 }
 
 function offerAfter(

@@ -4,7 +4,7 @@ import { nextLedger, slotsFill } from "../cores.ts";
 import { gapRow, withLedgerGap } from "../ledgerGaps.ts";
 import { countPairs } from "../pairs.ts";
 import { paymentRow, Payments } from "../Payments.ts";
-import { atMost, type BoundedRow } from "../../Row.ts";
+import type { BoundedRow } from "../../Row.ts";
 import { atClusterIp, type Population, idle, type RoutedNetwork } from "../RoutedNetwork.ts";
 import type { RealCore } from "../../../../../testkit/core/real/RealCore.ts";
 
@@ -29,6 +29,8 @@ interface Side extends Pick<Population, "agents"> {
   readonly echoes?: number;
   /** The peer that connects last is a watcher in PREFERRED_PEER_KEYS. Otherwise it is the relay. */
   readonly prefers?: boolean;
+  /** Who gets the slot that the agent's first undo frees. */
+  readonly rival?: "sibling" | "watcher";
 }
 
 /** Who is connected at the end. */
@@ -37,6 +39,8 @@ type Connected = Readonly<Record<"sibling" | "relay" | "preferred", boolean>>;
 interface Result extends Connected {
   readonly gapSeconds: number;
   readonly drops: number;
+  /** Undos in which Core gave the freed slot to another peer. Each costs one more drop. */
+  readonly lostRaces: number;
   readonly paymentRate: number;
 }
 
@@ -52,14 +56,47 @@ async function dialInTurn(network: RoutedNetwork, core: RealCore, peers: readonl
   }
 }
 
+/**
+ * Has Core dial `rival` between the two commands of an undo, as its own tick does by chance. The relay stands still until
+ * that handshake has ended.
+ */
+async function raceUndo(
+  network: RoutedNetwork,
+  core: RealCore,
+  relay: RealCore,
+  rival: RealCore,
+): Promise<void> {
+  await network.until("the relay is dropped", async () => !(await core.hasPeer(relay)));
+  // The agent offers the relay to Core once more.
+  await network.pass(2.5);
+  relay.pause();
+  try {
+    await network.until("the undo frees a slot", async () => (await core.drops()) > 1);
+    await core.dial(rival.address);
+    await network.until("the rival has it", () => core.hasPeer(rival));
+  } finally {
+    relay.resume();
+  }
+}
+
+/** By Core's log: how often it refused the relay for lack of a slot, from its second drop on. */
+async function countLostRaces(core: RealCore, relay: RealCore): Promise<number> {
+  const lines = await core.logged(
+    /Dropping peer .*dropped by user|rejected because all available slots are taken/,
+  );
+  const afterEachDrop = lines.join("\n").split("dropped by user").slice(2);
+  return afterEachDrop.filter((text) => text.includes(`${relay.address} rejected`)).length;
+}
+
 /** Core alone has its sibling in KNOWN_PEERS. */
 async function play(network: RoutedNetwork, side: Side): Promise<Result> {
-  const { agents, echoes = 0, pays = false, prefers = false, siblingCanCall = false } = side;
+  const { agents, echoes = 0, pays = false, prefers = false, rival, siblingCanCall = false } = side;
   const outside = makeCoreIdentity("outsider");
   const following = { quorum: [outside] };
   const relay = await network.startPublicPeer("relay", following);
   const first = await network.startPublicPeer("watcher1", pays ? following : idle);
   const second = await network.startPublicPeer("watcher2", pays ? following : idle);
+  const third = rival === "watcher" ? await network.startPublicPeer("watcher3", idle) : undefined;
   const outsider = await network.addOutsider(outside, { relay });
   await network.populate({
     count: 2,
@@ -91,12 +128,16 @@ async function play(network: RoutedNetwork, side: Side): Promise<Result> {
     if (!siblingCanCall) await network.forbidCalls(sibling);
     sibling.start();
     network.note("the sibling starts");
-    await network.pass(watchSeconds);
+    await Promise.all([
+      network.pass(watchSeconds),
+      rival && raceUndo(network, core, relay, third ?? sibling.core),
+    ]);
     return {
       sibling: (await countPairs(network)) === 1,
       relay: await core.hasPeer(relay),
       preferred: prefers && (await core.hasPeer(second)),
       drops: await core.drops(),
+      lostRaces: await countLostRaces(core, relay),
       paymentRate: (await payments?.rate()) ?? 0,
     };
   });
@@ -120,7 +161,14 @@ function compare(where: string, agents: Runs, alone: Runs, mostDrops: number): r
     connectedRow("sibling", where, agents, alone),
     connectedRow("relay", where, agents, alone),
     gapRow(`${where}: longest gap between ledgers`, agents, alone),
-    { measured: `${where}: drops`, agents: drops.join(", "), bound: atMost(drops, mostDrops) },
+    {
+      measured: `${where}: drops`,
+      agents: drops.join(", "),
+      bound: {
+        text: `at most ${mostDrops}, and one for each lost race`,
+        held: agents.every((run) => run.drops <= mostDrops + run.lostRaces),
+      },
+    },
   ];
 }
 
@@ -129,10 +177,20 @@ export const onlyRelay: Comparison = {
   title:
     "three slots hold two watchers, busy or idle, and the only path to the quorum; a sibling starts that can't call",
   play: async (repeat) => {
-    // Core alone drops nobody, so one setup stands for all three.
-    const [echoed, busy, quiet, alone] = await Promise.all([
+    // Core alone drops nobody, so one setup stands for all.
+    const [echoed, busy, siblingFirst, watcherFirst, quiet, alone] = await Promise.all([
       repeat("echoes", (network) => play(network, { agents: "auto", pays: true, echoes: 3 }), 4),
       repeat("payments", (network) => play(network, { agents: "auto", pays: true }), 3),
+      repeat(
+        "sibling-first",
+        (network) => play(network, { agents: "auto", pays: true, rival: "sibling" }),
+        3,
+      ),
+      repeat(
+        "watcher-first",
+        (network) => play(network, { agents: "auto", pays: true, rival: "watcher" }),
+        3,
+      ),
       repeat("idle", (network) => play(network, { agents: "auto" })),
       repeat("alone", (network) => play(network, { agents: undefined, pays: true }), 3),
     ]);
@@ -144,6 +202,8 @@ export const onlyRelay: Comparison = {
     return [
       ...withPayments("busy, with echoes", echoed),
       ...withPayments("busy", busy),
+      ...withPayments("busy, the sibling wins the freed slot", siblingFirst),
+      ...withPayments("busy, a watcher wins it", watcherFirst),
       ...compare("idle", quiet, alone, 1),
     ];
   },
