@@ -104,7 +104,7 @@ export class DroppedPeerRules {
     );
     const last = this.#recent(agent).at(-1);
     if (last && agent.look?.isClosing === false && last.at >= agent.look.at)
-      last.wasHolder = drops.some((each) => each.wasClosing && cameAfter(each, last.connection.other));
+      last.wasHolder = drops.some((each) => each !== last && cameAfter(each, last.connection.other));
     const own = drops.findLast(({ connection }) => connection.address === address);
     if (!own) return drops.length > 0;
     own.dials += 1;
