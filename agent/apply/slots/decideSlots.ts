@@ -48,6 +48,11 @@ function needsWatching({ outside }: SlotUse, { snapshot: { peering, roster } }: 
   return isExposed && peering.health.verdict === "healthy";
 }
 
+/** True if the cure is a setting of this Core, which may therefore restart at any moment. */
+function awaitsRestart({ reason }: PeerRefusal): boolean {
+  return reason === "slots-full" || reason === "preferred-only";
+}
+
 /**
  * Decides who gets Core's outbound slots, and changes nothing. Core's own quorum comes first: a step that mends the
  * harm of an earlier one precedes a drop, and no dial takes the room that Core needs.
@@ -69,7 +74,8 @@ export function decideSlots(input: SlotsInput): SlotsDecision {
   const yielding = decideYield(essential, use, input);
   const drops = planDrop({ ...input, snapshot: { ...snapshot, targets } }, held);
   const search = helpSearch(use, input);
-  const watchIn = needsWatching(use, input) ? watchMs : Infinity;
+  const watchIn =
+    needsWatching(use, input) || drops.refusals.values().some(awaitsRestart) ? watchMs : Infinity;
   return {
     targets,
     held,

@@ -112,6 +112,27 @@ describe("an agent whose Core has no free outbound slot", () => {
       assert.equal(scene.log.about("peers.rejected").length, 1);
     });
 
+  for (const seconds of [0, 10, 20])
+    it(`connects a refused validator soon after Core restarts with the cure, ${120 + seconds} s later`, async () => {
+      const preferredKeys: string[] = [];
+      await crowded({
+        ...selfSufficient,
+        coreOf: (crowd) => ({ ...selfSufficient.coreOf?.(crowd), preferredKeys }),
+        setting: "never",
+        validators: 2,
+      });
+      await scene
+        .publish()
+        .run()
+        .clock.advance(2 * minute + seconds * 1_000);
+      assert.deepEqual(why("v2"), ["slots-full", "disabled"]);
+      scene.core.stop();
+      preferredKeys.push("v2");
+      scene.core.start();
+      await scene.clock.advance(10_000);
+      assert.equal(peer("v2")?.state, "connected");
+    });
+
   it("leaves half of the slots to others", async () => {
     await crowded({ slots: 4, validators: 5 });
     scene.publish().run();

@@ -121,7 +121,11 @@ interface Ring {
   readonly gapSeconds: number;
 }
 
-/** The quorum is 9 of 13, so it needs all that remain. */
+/**
+ * The quorum is 9 of 13, so it needs all that remain. Core draws the leaders of its nomination from the absent members
+ * too, and round N times out after N seconds (HerderSCPDriver::computeTimeout, v27.1.0). Four such rounds make a gap of
+ * just over 15 s, on either side.
+ */
 async function loseThree(network: RoutedNetwork, agents: Population["agents"]): Promise<Ring> {
   await network.populate({ ...withSuspended(12, agents), unreported: true });
   for (const validator of network.validators) {

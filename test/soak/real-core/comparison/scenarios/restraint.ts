@@ -144,7 +144,7 @@ export const inboundFull = keptApartBy(
 
 /**
  * The cure that an agent names when it may not drop: each Core restarts with its siblings in PREFERRED_PEER_KEYS,
- * in a new pod or beside the same agent. That agent notices the restart only at its next look, up to 30 s later.
+ * in a new pod or beside the same agent.
  */
 async function preferKeys(network: RoutedNetwork, restarts: "pods" | "cores") {
   await startFull(network, "never", () => ({}));
