@@ -75,7 +75,7 @@ export function decideSlots(input: SlotsInput): SlotsDecision {
   const drops = planDrop({ ...input, snapshot: { ...snapshot, targets } }, held);
   const search = helpSearch(use, input);
   const watchIn =
-    needsWatching(use, input) || drops.refusals.values().some(awaitsRestart) ? watchMs : Infinity;
+    needsWatching(use, input) || [...drops.refusals.values()].some(awaitsRestart) ? watchMs : Infinity;
   return {
     targets,
     held,
