@@ -151,7 +151,7 @@ async function loseThree(network: RoutedNetwork, agents: Population["agents"]): 
   });
 }
 
-/** Twelve Cores are quiet until nine of them run. The next network waits until this one has survived its loss. */
+/** The Cores are quiet until nine run, which misleads the scheduler. This holds the next network back for 70 s. */
 const ringWeight = 28;
 
 export const thinRing: Comparison = {

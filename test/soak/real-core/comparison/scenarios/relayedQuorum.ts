@@ -57,7 +57,7 @@ async function dialInTurn(network: RoutedNetwork, core: RealCore, peers: readonl
 }
 
 /**
- * Has Core dial `rival` between the two commands of an undo, as its own tick does by chance. The relay stands still until
+ * Has Core dial `rival` into the slot that an undo frees, as its own tick does by chance. The relay stands still until
  * that handshake has ended.
  */
 async function raceUndo(
@@ -66,9 +66,9 @@ async function raceUndo(
   relay: RealCore,
   rival: RealCore,
 ): Promise<void> {
-  await network.until("the relay is dropped", async () => !(await core.hasPeer(relay)));
-  // The agent offers the relay to Core once more.
-  await network.pass(2.5);
+  await network.until("the relay is dropped, offered to Core again, and refused", async () =>
+    (await core.logged(/rejected because/)).some((line) => line.includes(`${relay.address} rejected`)),
+  );
   relay.pause();
   try {
     await network.until("the undo frees a slot", async () => (await core.drops()) > 1);
